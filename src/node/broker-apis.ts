@@ -78,8 +78,7 @@ export interface BrokerApisOptions {
   readonly config: NodeConfig;
   readonly brokerConfig: DynamicBrokerConfig;
   readonly clusterId: string;
-  /** If true, no advertised listeners are configured, and each client is given the address that it connected to. */
-  readonly advertisesDialledAddress: boolean;
+  readonly dialledHost: MetadataView['dialledHost'];
   /** Returns the size limit of a Fetch response, which shrinks as unsent responses accumulate. */
   readonly fetchResponseBytesMax: () => number;
   readonly logDirectories: LogDirectories;
@@ -377,16 +376,13 @@ function replicaSelector(config: NodeConfig, image: () => MetadataImage): Replic
     nearestReplica(partition, { rack, fetchOffset, rackOf: (id) => reachableRack(image(), id, listenerName) });
 }
 
-function metadataView(
-  { config, clusterId, advertisesDialledAddress }: BrokerApisOptions,
-  image: () => MetadataImage,
-): MetadataView {
+function metadataView({ config, clusterId, dialledHost }: BrokerApisOptions, image: () => MetadataImage): MetadataView {
   return {
     get image() {
       return image();
     },
     clusterId,
     brokerId: config.nodeId,
-    advertisesDialledAddress,
+    dialledHost,
   };
 }

@@ -289,7 +289,7 @@ export class BrokerRole {
       compactionRunner: hasThreads(storage.fileSystem)
         ? new CompactionThread()
         : new InlineCompaction(storage.fileSystem, platform.timer),
-      advertisesDialledAddress: node.addresses.advertisesDialledAddress,
+      dialledHost: node.addresses.dialledHostRule(),
       clock: platform.clock,
       timer: platform.timer,
       timeBudget: node.backgroundBudget,

@@ -57,7 +57,7 @@ export function newControllerDispatch(node: NodeContext, quorum: MetadataQuorum)
       },
       clusterId,
       brokerId: brokerConfig.node.nodeId,
-      advertisesDialledAddress: false,
+      dialledHost: null,
     },
   };
   const forwarded = createDispatch({

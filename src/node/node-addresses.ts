@@ -1,4 +1,6 @@
 /** The addresses that a node listens on and advertises. */
+import type { MetadataView } from '../apis/shared/metadata-view.ts';
+import type { Logger } from '../base/logger.ts';
 import { usesSasl, usesTls } from '../config/listener-protocols.ts';
 import { ListenerSettings } from '../config/listener-settings.ts';
 import { formatEndpoint, isWildcardAddress, type Listener } from '../config/listeners.ts';
@@ -6,6 +8,8 @@ import type { NodeConfig } from '../config/node-config.ts';
 import { INLINE_KEYTAB_OPTION, loginModuleSetting } from '../config/sources/login-module-text.ts';
 import type { ListenerImage } from '../metadata/metadata-image.ts';
 import type { BoundListener } from '../net/socket-server.ts';
+import { isUnverifiable, type SecuredListener, securedHost } from '../security/advertised-host.ts';
+import type { NodeTls } from './security/tls.ts';
 
 const LONE_CONTROLLER_PORT = 9093;
 
@@ -16,11 +20,13 @@ export class NodeAddresses {
   readonly #config: NodeConfig;
   /** Returns this machine's host name. */
   readonly #hostname: () => string;
+  readonly #tls: NodeTls;
   #bound: readonly BoundListener[] = [];
 
-  constructor(config: NodeConfig, hostname: () => string) {
+  constructor(config: NodeConfig, hostname: () => string, tls: NodeTls) {
     this.#config = config;
     this.#hostname = hostname;
+    this.#tls = tls;
   }
 
   /** Stores the listeners after they have been bound, including any ports that the operating system chose. */
@@ -58,6 +64,43 @@ export class NodeAddresses {
     return this.#config.profile === 'developer' && !this.#config.advertisedListenersConfigured && !this.#hasOwnKeytab;
   }
 
+  dialledHostRule(): MetadataView['dialledHost'] {
+    if (!this.advertisesDialledAddress) return null;
+    const secured = this.#config.brokerListeners.filter(
+      (listener) => usesTls(listener.securityProtocol) || this.#usesKerberos(listener),
+    );
+    return ({ listenerName, localHost }) => {
+      const listener = secured.find(({ name }) => name === listenerName);
+      return listener === undefined ? localHost : securedHost(this.#withCertificates(listener), localHost);
+    };
+  }
+
+  warnOfUnverifiableHosts(logger: Logger): void {
+    const listeners = this.#config.brokerListeners
+      .filter((listener) => usesTls(listener.securityProtocol) && isUnverifiable(this.#withCertificates(listener)))
+      .map(({ name }) => name);
+    if (listeners.length === 0 || !this.advertisesDialledAddress) return;
+    logger.warn(
+      'clients are sent to an IP address, but the certificate has none, so their host name verification will fail; ' +
+        "use one of the certificate's names in advertised.listeners, or as the host to listen on",
+      { listeners },
+    );
+  }
+
+  #withCertificates({ name, host, securityProtocol }: Listener): SecuredListener {
+    if (!usesTls(securityProtocol)) return { host, certificates: [] };
+    const { current, configured } = this.#tls.certificatesOf(name);
+    // The brokers of a cluster replace their certificates one at a time, so the others may still have the configured one.
+    return { host, certificates: this.#config.clusterSize > 1 ? [current, configured] : [current] };
+  }
+
+  #usesKerberos({ name, securityProtocol }: Listener): boolean {
+    return (
+      usesSasl(securityProtocol) &&
+      new ListenerSettings(this.#config, name).list('sasl.enabled.mechanisms').includes('GSSAPI')
+    );
+  }
+
   /**
    * A Kerberos client requests a ticket for the advertised host. A user's keytab has keys for the listener's host name,
    * whereas the test KDC has a principal for each address too.
@@ -65,10 +108,9 @@ export class NodeAddresses {
   get #hasOwnKeytab(): boolean {
     const config = this.#config;
     return config.brokerListeners.some(
-      ({ name, securityProtocol }) =>
-        usesSasl(securityProtocol) &&
-        new ListenerSettings(config, name).list('sasl.enabled.mechanisms').includes('GSSAPI') &&
-        !config.settings.get(loginModuleSetting(name, 'GSSAPI'))?.includes(` ${INLINE_KEYTAB_OPTION}=`),
+      (listener) =>
+        this.#usesKerberos(listener) &&
+        !config.settings.get(loginModuleSetting(listener.name, 'GSSAPI'))?.includes(` ${INLINE_KEYTAB_OPTION}=`),
     );
   }
 

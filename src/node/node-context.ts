@@ -95,7 +95,6 @@ export class NodeContext {
     this.started = new StartedParts(this.logger, timer);
     this.events = new EventLog({ logger: this.logger, clock, timer }, this.lasting.get(KeptEvents));
     this.started.push({ name: 'event log', stop: () => this.events.close() });
-    this.addresses = new NodeAddresses(config, platform.hostname);
     this.brokerConfig = new DynamicBrokerConfig(config);
     this.backgroundBudget = new TimeBudget({ clock, nextIteration, limitMs: BACKGROUND_BUDGET_MS });
     this.tls = new NodeTls({
@@ -104,6 +103,7 @@ export class NodeContext {
       clock,
       logger: this.logger.child('net'),
     });
+    this.addresses = new NodeAddresses(config, platform.hostname, this.tls);
     this.sasl = new NodeSasl({
       events: this.events,
       lasting: this.lasting,

@@ -185,7 +185,7 @@ export class Node {
     const context = this.#context;
     const { config, platform, logger, started, monitoring, addresses } = context;
     const startMs = platform.clock.monotonicMs();
-    this.#logConfigNotes();
+    if (this.#reportsSettings) this.#logConfigNotes();
     started.push({ name: "owner's resources", stop: () => this.#options.onStopped?.() });
     started.push({ name: 'package failure log', stop: logPackageFailures(logger.child('node')) });
     await context.tls.start();
@@ -252,6 +252,7 @@ export class Node {
     // Wait for the dynamic TLS configs to be applied, so that no client is served with an outdated key store or trust
     // store.
     await context.tls.settled();
+    if (this.#reportsSettings) addresses.warnOfUnverifiableHosts(logger.child('net'));
     await registryPort?.run('bind');
     const servers = registryPort === null ? [brokerServer] : [brokerServer, registryPort.server];
     for (const server of servers) server.open();
@@ -329,11 +330,14 @@ export class Node {
     return quorum;
   }
 
+  /** The brokers of a local cluster share their settings, so only the first broker logs the messages about them. */
+  get #reportsSettings(): boolean {
+    return this.#context.config.clusterSize <= 1 || this.nodeId === 1;
+  }
+
   #logConfigNotes(): void {
     const { config } = this.#context;
     const logger = this.#context.logger.child('config');
-    // The brokers of a local cluster share their settings, so only the first broker logs the messages about them.
-    if (config.clusterSize > 1 && this.nodeId !== 1) return;
     for (const { level, message, fields } of config.notes) logger[level](message, fields);
   }
 

@@ -8,7 +8,7 @@
  */
 import type { Clock } from '../../base/clock.ts';
 import type { EventSink } from '../../base/event-log.ts';
-import { formatEndpoint } from '../../config/listeners.ts';
+import { formatEndpoint, isLoopback } from '../../config/listeners.ts';
 import type { ConnectionContext } from '../../wire/connection-context.ts';
 import { findCoordinatorRequest, findCoordinatorResponse } from '../../wire/schema/find-coordinator.ts';
 import { metadataRequest, metadataResponse } from '../../wire/schema/metadata.ts';
@@ -102,9 +102,10 @@ export class AdvertisedAddressWatch {
     const { localHost, localPort } = connection;
     const endpoint = this.#endpointFor(connection);
     if (endpoint === null) return false;
-    // Any other address may have been translated on the way, for example by Docker.
-    const isLoopback = localHost === '::1' || localHost.startsWith('127.');
-    if (isLoopback && endpoint.port === localPort && [localHost, 'localhost'].includes(endpoint.host)) return false;
+    const isSameHost =
+      this.#options.metadata.dialledHost !== null || [localHost, 'localhost', '127.0.0.1'].includes(endpoint.host);
+    // An address other than loopback may have been translated on the way, for example by Docker.
+    if (isLoopback(localHost) && endpoint.port === localPort && isSameHost) return false;
     return !this.#arrivedHosts.has(hostOf(connection));
   }
 

@@ -10,11 +10,11 @@ export interface MetadataView {
   /** The id of this broker. */
   readonly brokerId: number;
   /**
-   * True if `advertised.listeners` is not configured (developer profile), and no keytab fixes the host name. This broker
-   * then advertises the address and port that the client connected to, which are known to work. Other brokers on the
-   * same host are advertised with that address too.
+   * Returns the address that the client connected to, which is known to work, or an equivalent that suits TLS and
+   * Kerberos. This broker advertises it for itself and for the other brokers on the same host. The field is null on a
+   * KRaft node, if `advertised.listeners` is configured, or if a keytab fixes the host name.
    */
-  readonly advertisesDialledAddress: boolean;
+  readonly dialledHost: ((connection: ConnectionContext) => string) | null;
 }
 
 export interface Endpoint {
@@ -27,14 +27,14 @@ export function endpointFor(broker: BrokerImage, view: MetadataView, connection:
   const listener = listenerOf(broker, connection.listenerName);
   if (listener === null) return null;
   const { host, port } = listener;
-  if (!view.advertisesDialledAddress) return { host, port };
-  const { localHost, localPort } = connection;
-  if (broker.brokerId === view.brokerId) return { host: localHost, port: localPort };
+  if (view.dialledHost === null) return { host, port };
+  const dialledHost = view.dialledHost(connection);
+  if (broker.brokerId === view.brokerId) return { host: dialledHost, port: connection.localPort };
   // All brokers must report the same address for a given broker. If that address differs between responses, kafkajs and
   // librdkafka disconnect and abandon their in-flight requests.
   const own = view.image.brokers.get(view.brokerId);
   const isOnSameHost = own !== undefined && listenerOf(own, connection.listenerName)?.host === host;
-  return { host: isOnSameHost ? localHost : host, port };
+  return { host: isOnSameHost ? dialledHost : host, port };
 }
 
 /** Returns the unfenced brokers that have an endpoint for the client's listener. */

@@ -7,6 +7,7 @@
  * listener refuses all connections.
  */
 
+import type { X509Certificate } from 'node:crypto';
 import type { Clock } from '../../base/clock.ts';
 import { errorMessage } from '../../base/error-text.ts';
 import type { Logger } from '../../base/logger.ts';
@@ -55,6 +56,8 @@ export class NodeTls {
   readonly #options: NodeTlsOptions;
   readonly #listeners: readonly TlsListener[];
   readonly #loaded = new Map<string, ListenerTls>();
+  /** Each listener's state according to the static configuration. */
+  readonly #configured = new Map<string, ListenerTls>();
   /** Resolves when the most recent reload has finished. Reloads run one at a time and never reject. */
   #reloading: Promise<void> = Promise.resolve();
   #stored: ReadonlyMap<string, string> | null = null;
@@ -84,6 +87,7 @@ export class NodeTls {
     const { brokerConfig, logger } = this.#options;
     for (const listener of this.#listeners) {
       const loaded = await this.#load(listener, brokerConfig.current);
+      this.#configured.set(listener.name, loaded);
       this.#use(listener, loaded);
       for (const warning of loaded.warnings) logger.warn(warning, { listener: listener.name });
     }
@@ -112,6 +116,12 @@ export class NodeTls {
   /** Returns what a new incoming connection needs, or null if it must be refused. The listener must use TLS. */
   serverOptions(listenerName: string): ServerTls | null {
     return this.#refusing.has(listenerName) ? null : this.#current(listenerName).server;
+  }
+
+  /** Returns a bound TLS listener's own certificate, and the one that it had before any dynamic config. */
+  certificatesOf(listenerName: string): Record<'current' | 'configured', X509Certificate> {
+    const own = ({ server }: ListenerTls): X509Certificate => server.context.certificates.own[0]!;
+    return { current: own(this.#current(listenerName)), configured: own(this.#configured.get(listenerName)!) };
   }
 
   /**

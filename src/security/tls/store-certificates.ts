@@ -1,4 +1,4 @@
-/** The certificates of a key store and a trust store. Only messages need them, so they are decoded on first use. */
+/** The certificates of a key store and a trust store. A handshake does not need them, so they are decoded on first use. */
 import type { X509Certificate } from 'node:crypto';
 import type { KeyMaterial } from './key-material.ts';
 

@@ -1,4 +1,3 @@
-import { createServer } from 'node:net';
 import { afterEach, describe, expect, it } from 'vitest';
 import { systemRandom, systemTimer } from '../../../src/base/system.ts';
 import type { Dispatch } from '../../../src/net/connection.ts';
@@ -8,6 +7,7 @@ import { listenTcp } from '../../../src/net/listening-socket.ts';
 import { SocketServer, type SocketServerOptions } from '../../../src/net/socket-server.ts';
 import type { ConnectionContext } from '../../../src/wire/connection-context.ts';
 import { budgetOf } from '../../support/budgets.ts';
+import { hasIpv6 } from '../../support/ipv6.ts';
 import {
   CollectingLogger,
   framed,
@@ -46,14 +46,6 @@ function newServer(listeners: SocketServerOptions['listeners'], dispatch = echo,
   });
 }
 
-async function ipv6Works(): Promise<boolean> {
-  const server = createServer();
-  return new Promise((resolve) => {
-    server.once('error', () => resolve(false));
-    server.listen(0, '::1', () => server.close(() => resolve(true)));
-  });
-}
-
 describe('listeners', () => {
   it('bind both loopback addresses on one free port', async () => {
     const peers: ConnectionContext[] = [];
@@ -65,7 +57,7 @@ describe('listeners', () => {
       { listeners: [listener(['127.0.0.1', '::1'])] },
     );
     expect(port).toBeGreaterThan(0);
-    const hosts = (await ipv6Works()) ? ['127.0.0.1', '::1'] : ['127.0.0.1'];
+    const hosts = hasIpv6 ? ['127.0.0.1', '::1'] : ['127.0.0.1'];
     for (const host of hosts) {
       const client = await RawClient.connect(port, host);
       client.send(request(FETCH, 'x'));

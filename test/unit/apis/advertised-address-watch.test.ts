@@ -5,18 +5,18 @@ import { FakeTime } from '../replication/fakes.ts';
 
 const [PRODUCE, METADATA, FIND_COORDINATOR] = [0, 3, 10];
 
-function newWatch(advertised = { host: 'kafka', port: 9092 }) {
+function newWatch(advertised = { host: 'kafka', port: 9092 }, { localHost = '127.0.0.1', dialledHost = null } = {}) {
   const time = new FakeTime();
   const events: BrokerEvent[] = [];
   const brokers = new Map([[1, { brokerId: 1, listeners: [{ name: 'PLAINTEXT', ...advertised }] }]]);
-  const metadata = { brokerId: 1, advertisesDialledAddress: false, image: { brokers } };
+  const metadata = { brokerId: 1, dialledHost, image: { brokers } };
   const watch = new AdvertisedAddressWatch({
     events: { report: (event) => events.push(event) },
     metadata: metadata as never,
     clock: time,
   });
   const observers = watch.observing(new Map());
-  const connection = { listenerName: 'PLAINTEXT', clientAddress: '127.0.0.1', localHost: '127.0.0.1', localPort: 9092 };
+  const connection = { listenerName: 'PLAINTEXT', clientAddress: '127.0.0.1', localHost, localPort: 9092 };
   const send = (apiKey: number, clientAddress = '127.0.0.1') => {
     const frame = Buffer.from([0, apiKey, 0, 0, 0, 0, 0, 0, 0, 3, ...Buffer.from('app')]);
     if (watch.isWaiting) watch.received(frame, { ...connection, clientAddress } as never);
@@ -89,3 +89,17 @@ test('a client that is connected to the advertised loopback address is not watch
   findLeader({ times: 1 });
   expect(watch.isWaiting).toBe(false);
 });
+
+test.each([
+  ['::1', () => '127.0.0.1', false],
+  ['::1', null, false],
+  ['127.0.1.1', () => 'laptop', false],
+  ['192.0.2.1', () => 'kafka', true],
+])(
+  'a client that arrives on %s and gets an equivalent host is watched only beyond loopback (%#)',
+  (localHost, dialledHost, isWatched) => {
+    const { watch, findLeader } = newWatch({ host: '127.0.0.1', port: 9092 }, { localHost, dialledHost });
+    findLeader({ times: 1 });
+    expect(watch.isWaiting).toBe(isWatched);
+  },
+);

@@ -101,7 +101,7 @@ export function view(brokers: BrokerImage[], topics: TopicImage[], options: Part
     image: image(brokers, topics),
     clusterId: 'cluster',
     brokerId: 1,
-    advertisesDialledAddress: false,
+    dialledHost: null,
     ...options,
   };
 }

@@ -53,7 +53,7 @@ describe('DescribeCluster', () => {
   });
 
   it('returns the address that the client dialled for this broker if no address is advertised', async () => {
-    const developer = view([broker(1)], [], { advertisesDialledAddress: true });
+    const developer = view([broker(1)], [], { dialledHost: ({ localHost }) => localHost });
     expect((await ask({}, 2, developer)).brokers).toMatchObject([{ host: '127.0.0.1', port: 9092 }]);
   });
 });

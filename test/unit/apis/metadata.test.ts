@@ -132,7 +132,7 @@ describe('Metadata', () => {
   });
 
   it('returns the address that the client dialled for this broker if no address is advertised', async () => {
-    const developer = view([broker(1), broker(2)], [], { advertisesDialledAddress: true });
+    const developer = view([broker(1), broker(2)], [], { dialledHost: ({ localHost }) => localHost });
     const response = await ask(developer, request([]), { localPort: 19_092 });
     expect(response.brokers.map(({ host, port }) => `${host}:${port}`)).toEqual(['127.0.0.1:19092', 'broker2:9092']);
   });
@@ -146,7 +146,7 @@ describe('Metadata', () => {
       [1, 9092],
       [2, 9093],
     ] as const) {
-      const developer = view(brokers, [], { advertisesDialledAddress: true, brokerId });
+      const developer = view(brokers, [], { dialledHost: ({ localHost }) => localHost, brokerId });
       const response = await ask(developer, request([]), { localPort });
       expect(response.brokers.map(({ host, port }) => `${host}:${port}`)).toEqual(['127.0.0.1:9092', '127.0.0.1:9093']);
     }
@@ -229,7 +229,7 @@ describe('Metadata', () => {
           },
           clusterId: 'cluster',
           brokerId: 1,
-          advertisesDialledAddress: false,
+          dialledHost: null,
         },
         autoTopicCreation: {
           enabled: options.enabled ?? true,
