@@ -12,20 +12,30 @@ const folder = temporaryFolder('plain-start');
 afterAll(() => folder.remove());
 
 const CORE = ['entry', 'core', 'rolldown-runtime'];
+const ALWAYS_NEEDED = 'buffer crypto diagnostics_channel dns events fs net path process url util vm'.split(' ');
 const EMBEDDED = "ottla.Broker.start({ port: 0, ephemeral: true, topics: [{ name: 'orders' }] })";
 
-/** Starts a broker in a process of its own. It reports what it has loaded beyond the built-in modules that it always needs, and again for each input. */
+/**
+ * Starts a broker in a process of its own, which reports what it has loaded, and again for each input. Only the built-in modules that
+ * Ottla itself requests count, because their own dependencies differ between releases of Node.js.
+ */
 function started(call: string, { args = [] } = {}) {
-  // The program is a file and has no IPC channel, because --eval and a channel load modules themselves.
   const program = join(folder.path, 'program.cjs');
   writeFileSync(
     program,
-    `for (const name of ['cluster', 'crypto', 'dns', 'net', 'process', 'vm']) require(name);
-    const { read, writeSync } = require('node:fs');
-    const before = process.moduleLoadList.length;
+    `const { read, writeSync } = require('node:fs');
+    const requested = new Set();
+    const Module = require('node:module');
+    for (const [owner, method] of [[Module.prototype, 'require'], [process, 'getBuiltinModule']]) {
+      const load = owner[method];
+      owner[method] = function (name) {
+        if (Module.isBuiltin(name)) requested.add(name.replace('node:', ''));
+        return load.call(this, name);
+      };
+    }
     const ottla = require(${JSON.stringify(join(repositoryPath, 'dist/bundle/load.cjs'))});
     ${call}.then(function report(broker) {
-      const builtIns = process.moduleLoadList.slice(before).flatMap((line) => /^NativeModule (?!internal)(.*)/.exec(line)?.[1] ?? []);
+      const builtIns = [...requested].filter((name) => !${JSON.stringify(ALWAYS_NEEDED)}.includes(name));
       writeSync(3, JSON.stringify({ address: broker?.bootstrapServers, parts: [...ottla.parts.loaded.keys()], builtIns: builtIns.sort() }));
       read(3, (_error, count) => (count > 0 ? report(broker) : process.exit()));
     });`,
