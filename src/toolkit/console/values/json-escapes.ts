@@ -4,8 +4,11 @@
 const ESCAPES = /(?:\\u[0-9a-fA-F]{4}){1,1000}|\\./g;
 /** These characters would be invisible, would pass for a space, or would change where the string seems to end. */
 const KEPT = /[\p{C}\p{Z}\p{Default_Ignorable_Code_Point}"\\]/u;
-/** Joiners and the emoji selector are part of the spelling of emoji, and of words in scripts such as Persian. */
-const JOINED = /[\p{L}\p{M}\p{So}\p{Sk}](?:\u200c|\u200d|\ufe0f)$/u;
+/**
+ * Joiners and the emoji selector are part of the spelling of emoji, and of words in scripts such as Persian. Without `^`,
+ * the V8 of Node.js 26 misses a match that begins with a surrogate pair.
+ */
+const JOINED = /^[\p{L}\p{M}\p{So}\p{Sk}](?:\u200c|\u200d|\ufe0f)$/u;
 
 /** Takes JSON source or a prefix of it. The result means the same as JSON. */
 export function readableJson(source: string): string {
