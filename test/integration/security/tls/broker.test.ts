@@ -137,7 +137,7 @@ describe('a broker with an SSL listener', () => {
     const warnings: string[] = [];
     const old = store('old.pem', await issue({ nowMs: nowMs - 1e9, validityDays: 1 }));
     const logger = { warn: (message: string) => void warnings.push(message) };
-    await using _broker = await start({ [LOCATION]: old }, { ephemeral: true, logger });
+    await using _broker = await start({ [LOCATION]: old }, { ephemeral: true, host: 'localhost', logger });
     expect(warnings).toEqual([expect.stringMatching(/certificate CN=broker expired at 20/)]);
   });
 });
