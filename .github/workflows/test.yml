@@ -53,8 +53,10 @@ jobs:
     container:
       image: node:20-bookworm
       # With cgroup v2, a nested engine cannot use a private namespace, whose root group already has processes.
-      options: --init --privileged --cgroupns=host
-    timeout-minutes: 60
+      # Some tests connect to ::1.
+      options: --init --privileged --cgroupns=host --sysctl net.ipv6.conf.all.disable_ipv6=0
+    # This is at least twice the estimate of the longest shard, including the installation.
+    timeout-minutes: 120
     env:
       # The image has no locale, so Java 17 would read sources and arguments as ASCII.
       LANG: C.UTF-8

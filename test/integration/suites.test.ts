@@ -2,6 +2,7 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import { beforeAll, expect, test } from 'vitest';
+import { parse } from 'yaml';
 import { OWNERS, ownerOf } from '../../.ci/owners.js';
 import { partsOf } from '../../.ci/parts.js';
 import { ALONE, benchMain, COMPARED, WITH_PACKAGES } from '../compat/bench/smoke-runs.ts';
@@ -70,6 +71,13 @@ test('every shard has tests, a name of its own and a row in the manual', () => {
   expect([...table.matchAll(/^\| `([a-z][a-z\d-]*)`/gm)].map(([, name]) => name).sort()).toEqual(names.sort());
   expect(new Set([...names, 'all', 'core']).size).toBe(names.length + 2);
   expect(SHARDS.filter((shard) => !runs.some((run) => run.shard === shard))).toEqual([]);
+});
+
+test("the workflow gives each shard's job twice its estimate", () => {
+  const installationMinutes = 5;
+  const minutes = SHARDS.map(({ seconds, nodes }) => installationMinutes + (seconds * (nodes?.length ?? 1)) / 60);
+  const { jobs } = parse(read('.github/workflows/test.yml'));
+  expect(jobs.gate['timeout-minutes']).toBeGreaterThanOrEqual(2 * Math.max(...minutes));
 });
 
 test('every test file belongs to the core or to exactly one shard', () => {
