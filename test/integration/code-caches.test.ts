@@ -7,6 +7,7 @@ import { cachesOf, install, START } from '../support/installation.ts';
 vi.setConfig({ testTimeout: 120_000 });
 
 const START_AND_STOP = `${START}.then((broker) => broker.stop())`;
+const hasModes = process.platform !== 'win32';
 const KILL = `process.kill(process.pid, 'SIGKILL')`;
 
 test('a start replaces the thin cache of --version, and later starts have nothing to save', () => {
@@ -64,7 +65,9 @@ test("sandboxes like Jest's leak no descriptor, and write caches although their 
       const { versions, version, platform, arch, env, pid, getBuiltinModule } = process;
       const copy = { versions, version, platform, arch, env, pid, getBuiltinModule, once() {} };
       vm.runInNewContext(loader, { process: copy })({}, require, {}, process.cwd());
-      return [fs.readdirSync('/dev/fd').length, process.listenerCount('exit')].join();
+      const firstFree = fs.openSync('load.cjs');
+      fs.closeSync(firstFree);
+      return [firstFree, process.listenerCount('exit')].join();
     });
     new Set(counts).size`;
   expect(node('-p', program)).toBe('1');
@@ -88,12 +91,14 @@ describe('a read-only installation', () => {
     const written = cachesOf('core', userCache);
     node('-e', program);
     expect(cachesOf('core', userCache)).toEqual(written);
+    expect(written).toHaveLength(1);
+    if (!hasModes) return;
     chmodSync(written[0]!.path, 0o666);
     node('-e', program);
     expect(cachesOf('core', userCache)).not.toEqual(written);
   });
 
-  test('writes nothing into a world-writable folder', () => {
+  test.runIf(hasModes)('writes nothing into a world-writable folder (needs file modes)', () => {
     const { userCache, node } = install();
     mkdirSync(userCache, { recursive: true });
     chmodSync(userCache, 0o777);
@@ -102,9 +107,11 @@ describe('a read-only installation', () => {
   });
 });
 
-test.each(['.', '..', '../..'])('OTTLA_CACHE_DIR is not used if others can write to code-cache/%s', (shared) => {
-  const { userCache, node } = install();
-  const program = `process.env.OTTLA_CACHE_DIR = ${JSON.stringify(join(userCache, '..'))};
+test.runIf(hasModes).each(['.', '..', '../..'])(
+  'OTTLA_CACHE_DIR is not used if others can write to code-cache/%s (needs file modes)',
+  (shared) => {
+    const { userCache, node } = install();
+    const program = `process.env.OTTLA_CACHE_DIR = ${JSON.stringify(join(userCache, '..'))};
     let isCached = false;
     vm.Script = new Proxy(vm.Script, {
       construct(Script, [source, options]) {
@@ -114,13 +121,14 @@ test.each(['.', '..', '../..'])('OTTLA_CACHE_DIR is not used if others can write
     });
     require('./load.cjs');
     isCached`;
-  node('-p', program);
-  expect(node('-p', program)).toBe('true');
-  const written = cachesOf('core', userCache);
-  chmodSync(join(userCache, shared), 0o777);
-  expect(node('-p', program)).toBe('false');
-  expect(cachesOf('core', userCache)).toEqual(written);
-});
+    node('-p', program);
+    expect(node('-p', program)).toBe('true');
+    const written = cachesOf('core', userCache);
+    chmodSync(join(userCache, shared), 0o777);
+    expect(node('-p', program)).toBe('false');
+    expect(cachesOf('core', userCache)).toEqual(written);
+  },
+);
 
 test('the start that writes the caches and two starts that read them share no id', () => {
   const { bundle, node } = install();

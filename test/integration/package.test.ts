@@ -1,5 +1,5 @@
 // The package that `npm pack` makes, as those who install it see it: its types, its links and its Node.js versions.
-import { execFileSync, spawnSync } from 'node:child_process';
+import { execSync, spawnSync } from 'node:child_process';
 import { cpSync, existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
@@ -34,8 +34,10 @@ let paths: string[];
 beforeAll(() => {
   // Not inside the repository, whose own dependencies would be found.
   folder = mkdtempSync(join(tmpdir(), 'ottla-package-'));
-  const args = ['pack', '--dry-run', '--json', '--ignore-scripts'];
-  const [packed] = JSON.parse(execFileSync('npm', args, { cwd: repositoryPath, encoding: 'utf8' })) as [
+  // On Windows, npm is a batch file, which only a shell can run. Wine's shell echoes that file's first comment.
+  const command = 'npm pack --dry-run --json --ignore-scripts';
+  const output = execSync(command, { cwd: repositoryPath, encoding: 'utf8' });
+  const [packed] = JSON.parse(output.slice(output.search(/^\[/m))) as [
     { readonly files: readonly { readonly path: string }[] },
   ];
   paths = packed.files.map(({ path }) => path);
@@ -54,8 +56,11 @@ test.each([
   ['commonjs.cts', 'commonjs'],
 ])('%s with module=%s compiles without the types of Node.js', (file, module) => {
   const settings = ['--module', module, '--target', 'es2022', '--lib', 'es2022,dom', '--strict', '--noEmit'];
-  const { stdout } = spawnSync(process.execPath, [compiler, ...settings, file], { cwd: folder, encoding: 'utf8' });
-  expect(stdout).toBe('');
+  const { status, stdout } = spawnSync(process.execPath, [compiler, ...settings, file], {
+    cwd: folder,
+    encoding: 'utf8',
+  });
+  expect([status, stdout]).toEqual([0, '']);
 });
 
 test('every relative link in its pages leads to a file of the package', () => {

@@ -12,7 +12,8 @@ const folder = temporaryFolder('plain-start');
 afterAll(() => folder.remove());
 
 const CORE = ['entry', 'core', 'rolldown-runtime'];
-const ALWAYS_NEEDED = 'buffer crypto diagnostics_channel dns events fs net path process url util vm'.split(' ');
+const ALWAYS_NEEDED =
+  'buffer crypto diagnostics_channel dns events fs net path process stream timers url util vm'.split(' ');
 const EMBEDDED = "ottla.Broker.start({ port: 0, ephemeral: true, topics: [{ name: 'orders' }] })";
 
 /**

@@ -2,10 +2,11 @@
 import { cpSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, onTestFinished, test } from 'vitest';
-import { buildNodeRuntime } from '../../../scripts/packaging/node-runtime.ts';
 import { repositoryPath, runOrThrow } from '../../support/processes.ts';
 import { cached, suiteTitle, toolsOf } from '../../support/toolchain.ts';
-import { prepareWine, startWine } from './wine.ts';
+import { outputOf } from './smoke.ts';
+import { startWindows } from './windows-node.ts';
+import { prepareWine } from './wine.ts';
 
 const PLATFORM_DEPENDENT = [
   'test/unit/io/',
@@ -18,6 +19,17 @@ const PLATFORM_DEPENDENT = [
   'test/integration/local/client-files.test.ts',
   'test/integration/net/connection.test.ts',
   'test/integration/net/server-memory.test.ts',
+  'test/integration/cli/client/administration.test.ts',
+  'test/integration/cli/client/explain-terminal.test.ts',
+  'test/integration/cli/client/logins.test.ts',
+  'test/integration/cli/suggested-commands.test.ts',
+  'test/integration/code-caches.test.ts',
+  'test/integration/control-api/http/connections.test.ts',
+  'test/integration/local/kerberos.test.ts',
+  'test/integration/local/shared-process.test.ts',
+  'test/integration/replication/diverged-logs.test.ts',
+  'test/integration/replication/holes-in-transactions.test.ts',
+  'test/integration/package.test.ts',
   'test/integration/plain-start.test.ts',
   'test/integration/security/mistakes.test.ts',
 ];
@@ -34,21 +46,19 @@ function windowsModules(): Promise<string> {
 
 describe.skipIf(toolchain.kind === 'missing')(suiteTitle('the quick tests under Wine', toolchain), () => {
   test('those that depend on the platform pass', { timeout: 3_600_000 }, async () => {
-    const wine = await startWine(toolsOf(toolchain));
+    const wine = await startWindows(toolsOf(toolchain));
     onTestFinished(wine.stop);
     const tracked = (await runOrThrow('git', ['ls-files', '-z'])).split('\0').filter(Boolean);
     for (const path of [...tracked, 'dist'])
       cpSync(join(repositoryPath, path), join(wine.drive, 'ottla', path), { recursive: true });
     cpSync(join(await windowsModules(), 'node_modules'), join(wine.drive, 'ottla/node_modules'), { recursive: true });
-    buildNodeRuntime('win-x64', join(wine.drive, 'node'));
     const files = process.env['OTTLA_TEST_WINE_FILES']?.split(' ') ?? PLATFORM_DEPENDENT;
     const vitest = ['node_modules\\vitest\\vitest.mjs', 'run', '--project=!compat*', ...files];
     const running = wine.start(['cmd', '/c', 'cd', 'ottla', '&&', 'node', ...vitest], {
-      WINEPATH: 'C:\\node',
+      ...wine.variables,
+      NODE_OPTIONS: '',
       NO_COLOR: '1',
     });
-    const exitCode = await running.exited;
-    expect(running.output()).toMatch(/^[1-9]\d* passed, 0 failed/m);
-    expect(exitCode).toBe(0);
+    expect(await outputOf(running)).toMatch(/^[1-9]\d* passed, 0 failed/m);
   });
 });

@@ -120,7 +120,7 @@ test.each([
   onTestFinished(vi.unstubAllEnvs);
   const file = join(emptyFolder(), 'client.properties');
   if (text !== null) writeFileSync(file, text);
-  expect(parse(`groups describ --command-config ${file}`).output).toContain(
+  expect(parse(`groups describ --command-config '${file}'`).output).toContain(
     `ottla groups describe ${address}--command-config `,
   );
 });

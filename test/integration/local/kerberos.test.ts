@@ -42,7 +42,7 @@ describe('the KDC', () => {
     await cluster.kill(1);
     const ticket = await serviceTicket(overTcp(files.kdcAddress), readFileSync(files.users[1]!.keytabFile));
     expect(ticket.client.components).toEqual(['bob']);
-    expect(statSync(dirname(files.krb5ConfFile)).mode & 0o777).toBe(0o700);
+    if (process.platform !== 'win32') expect(statSync(dirname(files.krb5ConfFile)).mode & 0o777).toBe(0o700);
     const [, caFile] = /ssl.ca.location=(.*)/.exec(readFileSync(files.librdkafkaFile, 'utf8'))!;
     expect(readFileSync(caFile!, 'utf8')).toBe(cluster.caCertificate);
     await cluster.restart(1);
@@ -130,7 +130,7 @@ describe('the files', () => {
     }
     expect(await outputOf(topics(join(dataDir, 'ottla-cli.properties')))).toContain('orders');
     for (const name of ['ottla-kdc.json', 'ottla-cli.properties', 'ottla-bob.keytab']) {
-      expect(statSync(join(dataDir, name)).mode & 0o777, name).toBe(0o600);
+      if (process.platform !== 'win32') expect(statSync(join(dataDir, name)).mode & 0o777, name).toBe(0o600);
     }
   });
 

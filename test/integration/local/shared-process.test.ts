@@ -39,7 +39,8 @@ test('only the broker that a client of spawnSync waited for warns, even if it st
   const warn = vi.spyOn(process, 'emitWarning');
   onTestFinished(() => warn.mockRestore());
   const address = brokers[0].bootstrapServers;
-  const client = `net.connect(${address.split(':')[1]}, '127.0.0.1', () => setTimeout(process.exit, 3000))`;
+  // Wine may close the sockets of a process only after it has reported the exit.
+  const client = `const socket = net.connect(${address.split(':')[1]}, '127.0.0.1', () => setTimeout(() => socket.destroy(), 3000))`;
   spawnSync(process.execPath, ['-e', client]);
   await Promise.all(brokers.map((each) => each.stop()));
   expect(warn.mock.calls.map(([text]) => text)).toEqual([expect.stringMatching(`${address}.*blocked.*spawnSync`)]);

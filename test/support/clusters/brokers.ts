@@ -141,15 +141,17 @@ export async function startBroker(
   const port = await freePort();
   const controllerPort = await freePort();
   const properties = {
-    ...baseProperties({ broker: port, controller: controllerPort }, dataPath),
+    ...baseProperties({ broker: port, controller: controllerPort }, '<data>'),
     ...(options.joins === undefined ? {} : memberProperties(options.joins, port)),
     ...(kind === 'ottla' && SHARD_CONFIG),
     ...options.properties,
   };
+  // In a properties file, the backslashes of a path on Windows would begin escapes.
+  const data = dataPath.replaceAll('\\', '/');
   writeFileSync(
     propertiesPath,
     Object.entries(properties)
-      .map(([key, value]) => `${key}=${value.replaceAll('<data>', dataPath).replaceAll('<port>', String(port))}\n`)
+      .map(([key, value]) => `${key}=${value.replaceAll('<data>', data).replaceAll('<port>', String(port))}\n`)
       .join(''),
   );
   if (options.dataPath === undefined) await prepare(propertiesPath);

@@ -546,8 +546,9 @@ function applySome(content: Bytes, change: DataChange, nextInt: (bound: number) 
   }
 }
 
+/** On Windows, a node resolves /data to C:\data. */
 function parts(path: string): string[] {
-  return path.split('/').filter((part) => part !== '' && part !== '.');
+  return path.split(/^[A-Z]:|[/\\]/i).filter((part) => part !== '' && part !== '.');
 }
 
 function failure(code: string, call: string, path: string): Error {

@@ -3,6 +3,7 @@
 import { readFileSync } from 'node:fs';
 import { Readable } from 'node:stream';
 import { expect, onTestFinished, test } from 'vitest';
+import { splitLine } from '../../../../src/cli/completion/shell-words.ts';
 import { isBefore, type Release } from '../../../../src/releases/emulation/tables/releases.ts';
 import { type Cli, type CliOptions, clientCli, outputOf } from '../../../support/clients/client-cli.ts';
 import { acquire } from '../../../support/clients/dead-letters.ts';
@@ -89,7 +90,8 @@ export function adminScenarios(bootstrap: () => string, release: Release = '4.4'
     await ok('topics create table --config cleanup.policy=compact');
     await ok('produce table v --key k');
     await fails('topics empty table --dry-run', 1, 'is compacted');
-    await ok(/run: ottla (.*)/.exec((await cli('topics empty table')).stderr)![1]!);
+    const [, suggested] = /run: ottla (.*)/.exec((await cli('topics empty table')).stderr)!;
+    await ok(splitLine(`${suggested} `).words);
     // Apache Kafka reports a setting slightly before its logs apply it.
     await until(
       () => cli('topics empty table'),

@@ -23,8 +23,9 @@ test('a terminal gets wrapped prose and a whole command on its own line, and a p
   });
   await cli('explain', { stdout: Object.assign(terminal, { isTTY: true, columns: 40 }) });
   const blocks = printed.split('\n\n').map((block) => block.trimEnd().split('\n'));
+  const quoted = process.platform === 'win32' ? '"the crm"' : "'the crm'";
   expect(blocks.map((lines) => lines.at(-1))).toEqual(
-    ['billing', "'the crm'"].map((name) => `ottla groups seek ${name} --to earliest -b ${kafka.bootstrapServers}`),
+    ['billing', quoted].map((name) => `ottla groups seek ${name} --to earliest -b ${kafka.bootstrapServers}`),
   );
   expect(blocks.flatMap((lines) => lines.slice(0, -1)).filter((line) => line.length > 40)).toEqual([]);
   expect(blocks[0]).toContainEqual(expect.stringMatching(/^To read the records again/));

@@ -105,7 +105,7 @@ test('without TLS, the password itself goes to another host only on request', as
   }
 });
 
-test.skipIf(process.platform === 'win32').each([1, 3])('--tls finds the CA of a local --brokers %i', async (count) => {
+test.each([1, 3])('--tls finds the CA of a local --brokers %i', async (count) => {
   const port = await freePortRow(count);
   const last = clientCli('--port', String(port + count - 1), '--tls', ...alice);
   const waiting = last('wait --topic orders --timeout 200');

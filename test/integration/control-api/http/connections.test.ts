@@ -83,17 +83,27 @@ describe('an HTTP connection to the Kafka port', () => {
   });
 
   it('is closed if its headers or its body are late, or if it does not read a long response', async () => {
-    const { address, hurry } = await startNode();
+    const accepted = [];
+    const listen = (address, events) =>
+      systemPlatform.listen(address, {
+        ...events,
+        connected(socket) {
+          accepted.push(socket);
+          events.connected(socket);
+        },
+      });
+    const { address, hurry } = await startNode({}, { ...systemPlatform, listen });
     const body = Array.from({ length: 24 }, () => ({ value: 'x'.repeat(900_000) }));
     expect((await call(address, 'POST /api/v1/topics/large/records', { body })).status).toBe(200);
     hurry();
     expect(await rawConnection(address, 'GET / HTTP/1.1\r\nHost:').closed).toBe('');
     expect(await rawConnection(address, rawRequest('POST /api/v1/topics', '{', 9)).closed).toMatch(/^HTTP\/1.1 408/);
 
+    accepted.length = 0;
     const stalled = rawConnection(address, rawRequest('GET /api/v1/topics/large/records'));
     stalled.socket.pause();
-    // A paused socket detects that its connection has closed only when it writes.
-    await expect.poll(() => stalled.socket.write('\r\n') && stalled.socket.writable, { timeout: 60_000 }).toBe(false);
+    // The client would notice only a reset, which Wine does not send.
+    await expect.poll(() => accepted.at(0)?.destroyed).toBe(true);
   });
 
   it.each(['stop', 'kill'] as const)('closes on %s; waits and streams report a stop', async (how) => {
