@@ -34,6 +34,7 @@ export const OWNERS = {
   'test/compat/kafka-suite.test.ts': 'manual',
   'test/compat/kerberos/': 'client-libraries',
   'test/compat/local-cluster.test.ts': 'processes',
+  'test/compat/machines/': 'machines',
   'test/compat/maven-bundle.test.ts': 'platforms',
   'test/compat/old-clients/': 'client-libraries',
   'test/compat/packages/': 'packages',

@@ -8,7 +8,8 @@ import type { ToolHost } from '../java/tool-host.ts';
 import { mitEnvironment, prepareMit } from './mit-kerberos.ts';
 
 export const java = await prepareJava();
-const [mit, kcat, go] = [await prepareMit(), await prepareKcat(), await prepareGo(join(import.meta.dirname, 'go'))];
+export const go = await prepareGo(join(import.meta.dirname, 'go'));
+const [mit, kcat] = [await prepareMit(), await prepareKcat()];
 /** The first toolchain that is missing, if there is one. */
 export const needed = [mit, kcat, go].find(({ kind }) => kind === 'missing') ?? java;
 

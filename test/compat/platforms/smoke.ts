@@ -49,7 +49,7 @@ export async function serve(platform: Platform, flags: readonly string[]) {
   };
 }
 
-export function smokeTests(platform: Platform): void {
+export function storageTests(platform: Platform): void {
   test('it decompresses and compresses with every codec, without a fallback', async () => {
     const topics = CODECS.slice(1).flatMap((codec) => ['--topic', `to-${codec}:1:1:compression.type=${codec}`]);
     const broker = await serve(platform, ['--data-dir', 'codecs', ...topics]);
@@ -83,6 +83,10 @@ export function smokeTests(platform: Platform): void {
     expect(await second.consume('orders')).toBe('before\nafter\n');
     expect(await readAsGroup(second.bootstrap)).toBe('after\n');
   });
+}
+
+export function smokeTests(platform: Platform): void {
+  storageTests(platform);
 
   test("it removes a deleted topic's files, and the name can be used again", async () => {
     const broker = await serve(platform, ['--data-dir', 'deleted', '--override', 'log.segment.delete.delay.ms=0']);

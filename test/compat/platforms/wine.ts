@@ -1,21 +1,12 @@
 // Wine 10 from Debian 13, unpacked into .cache/ with its own C library, so that it also runs on Debian 12. That release's
 // Wine 8 cannot start Node.js 24.
-import {
-  existsSync,
-  mkdirSync,
-  readdirSync,
-  readFileSync,
-  realpathSync,
-  rmSync,
-  symlinkSync,
-  writeFileSync,
-} from 'node:fs';
+import { existsSync, mkdirSync, readFileSync, realpathSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { cachePath, type RunningProcess, runOrThrow, startProcess, temporaryFolder } from '../../support/processes.ts';
 import { cached, type Toolchain } from '../../support/toolchain.ts';
 import { until } from '../../support/until.ts';
+import { debian, unpackPackages } from './debian-packages.ts';
 
-const KEYRING = '/usr/share/keyrings/debian-archive-keyring.gpg';
 /** Console programs need none of Wine's libraries for graphics, sound or devices. */
 const PACKAGES = ['wine64', 'libwine', 'libc6', 'libunwind8', 'libz-mingw-w64', 'patchelf'];
 /** Without the first two, Wine does not try to download Mono and Gecko. The others use the host's desktop and devices. */
@@ -25,33 +16,8 @@ const [ESCAPE, BELL] = ['\x1b', '\x07'];
 const CURSOR_FORWARD = new RegExp(`${ESCAPE}\\[\\d*C`, 'g');
 const WINDOW_TITLE = new RegExp(`${ESCAPE}\\][^${BELL}]*${BELL}`, 'g');
 
-/** APT gets its own sources and state, so the system's are not changed. */
-async function unpackPackages(root: string): Promise<void> {
-  const sources = await runOrThrow('apt-get', ['indextargets', '--no-release-info', '--format', '$(REPO_URI)']);
-  const mirror = sources.split('\n').find((uri) => /^\w+:\/\/[^/]+\/debian\/$/.test(uri));
-  if (mirror === undefined) throw new Error("Wine needs a Debian mirror with the path /debian among APT's sources.");
-  const { path: cwd, remove } = temporaryFolder('apt');
-  mkdirSync(join(cwd, 'lists/partial'), { recursive: true });
-  writeFileSync(join(cwd, 'sources.list'), `deb [signed-by=${KEYRING}] ${mirror} trixie main`);
-  writeFileSync(
-    join(cwd, 'apt.conf'),
-    `Dir { State "${cwd}"; State::status "/dev/null"; Cache "${cwd}"; };
-Dir::Etc { SourceList "${cwd}/sources.list"; SourceParts "-"; };
-Acquire::Retries "3";
-#clear APT::Update;
-`,
-  );
-  for (const args of [['update'], ['download', ...PACKAGES]]) {
-    await runOrThrow('apt-get', ['-c', 'apt.conf', ...args], { cwd, timeoutMs: 600_000 });
-  }
-  for (const file of readdirSync(cwd).filter((name) => name.endsWith('.deb'))) {
-    await runOrThrow('dpkg-deb', ['--extract', file, root], { cwd });
-  }
-  remove();
-}
-
 async function install(root: string): Promise<void> {
-  await unpackPackages(root);
+  await unpackPackages(PACKAGES, root);
   const libraries = join(root, 'usr/lib/x86_64-linux-gnu');
   const loader = join(libraries, 'ld-linux-x86-64.so.2');
   await runOrThrow(loader, [
@@ -69,7 +35,7 @@ async function install(root: string): Promise<void> {
 
 /** Returns the folder of Wine's programs. */
 export async function prepareWine(): Promise<Toolchain<string>> {
-  if (process.arch !== 'x64' || !existsSync(KEYRING)) return { kind: 'missing', what: 'Debian on x64' };
+  if (debian.kind === 'missing') return debian;
   // The patched programs hold absolute paths, so a cache that has moved is filled again.
   mkdirSync(cachePath, { recursive: true });
   const root = await cached('wine', ['trixie', ...PACKAGES, realpathSync(cachePath)], (path) =>

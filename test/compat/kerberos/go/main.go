@@ -1,5 +1,5 @@
-// Logs in with a keytab, produces one record, and prints the value that it reads back.
-// Usage: client franz-go|sarama-v0|sarama-v1 BOOTSTRAP TOPIC KRB5_CONF PRINCIPAL KEYTAB [CA_FILE]
+// Logs in unless KEYTAB is empty, produces one record, and prints the value that it reads back.
+// Usage: client franz-go|sarama-v0|sarama-v1|kafka-go BOOTSTRAP TOPIC KRB5_CONF PRINCIPAL KEYTAB [CA_FILE]
 package main
 
 import (
@@ -16,7 +16,9 @@ import (
 	"github.com/jcmturner/gokrb5/v8/client"
 	"github.com/jcmturner/gokrb5/v8/config"
 	"github.com/jcmturner/gokrb5/v8/keytab"
+	kafkago "github.com/segmentio/kafka-go"
 	"github.com/twmb/franz-go/pkg/kgo"
+	"github.com/twmb/franz-go/pkg/sasl"
 	"github.com/twmb/franz-go/pkg/sasl/kerberos"
 )
 
@@ -32,13 +34,17 @@ func must[T any](value T, err error) T {
 	return value
 }
 
-// Both clients keep gokrb5's defaults, as most programs do.
+// franz-go and Sarama keep gokrb5's defaults, as most programs do.
 func withFranz(t target) []byte {
-	login := client.NewWithKeytab(t.user, t.realm, must(keytab.Load(t.keytab)), must(config.Load(t.krb5Conf)))
+	var mechanisms []sasl.Mechanism
+	if t.keytab != "" {
+		login := client.NewWithKeytab(t.user, t.realm, must(keytab.Load(t.keytab)), must(config.Load(t.krb5Conf)))
+		mechanisms = append(mechanisms, kerberos.Auth{Client: login, Service: "kafka"}.AsMechanismWithClose())
+	}
 	kafka := must(kgo.NewClient(
 		kgo.SeedBrokers(t.bootstrap),
 		kgo.DialTLSConfig(t.tls),
-		kgo.SASL(kerberos.Auth{Client: login, Service: "kafka"}.AsMechanismWithClose()),
+		kgo.SASL(mechanisms...),
 		kgo.AllowAutoTopicCreation(),
 		kgo.MetadataMinAge(100*time.Millisecond),
 		kgo.WithLogger(kgo.BasicLogger(os.Stderr, kgo.LogLevelWarn, nil)),
@@ -59,7 +65,7 @@ func withSarama(t target, handshakeVersion int16) []byte {
 	settings.Producer.Retry.Max = 30
 	settings.Metadata.Retry.Max = 30
 	settings.Net.TLS.Enable, settings.Net.TLS.Config = t.tls != nil, t.tls
-	settings.Net.SASL.Enable = true
+	settings.Net.SASL.Enable = t.keytab != ""
 	settings.Net.SASL.Version = handshakeVersion
 	settings.ApiVersionsRequest = handshakeVersion > 0
 	settings.Net.SASL.Mechanism = sarama.SASLTypeGSSAPI
@@ -79,6 +85,15 @@ func withSarama(t target, handshakeVersion int16) []byte {
 	return (<-must(consumer.ConsumePartition(t.topic, partition, offset)).Messages()).Value
 }
 
+// kafka-go has no GSSAPI.
+func withKafkaGo(t target) []byte {
+	writer := kafkago.Writer{Addr: kafkago.TCP(t.bootstrap), Topic: t.topic, Transport: &kafkago.Transport{TLS: t.tls}}
+	must(0, writer.WriteMessages(context.Background(), kafkago.Message{Value: []byte(t.topic)}))
+	dialer := &kafkago.Dialer{TLS: t.tls}
+	reader := kafkago.NewReader(kafkago.ReaderConfig{Brokers: []string{t.bootstrap}, Topic: t.topic, Dialer: dialer})
+	return must(reader.ReadMessage(context.Background())).Value
+}
+
 func main() {
 	t := target{bootstrap: os.Args[2], topic: os.Args[3], krb5Conf: os.Args[4], keytab: os.Args[6]}
 	t.user, t.realm, _ = strings.Cut(os.Args[5], "@")
@@ -93,6 +108,8 @@ func main() {
 		fmt.Printf("%s\n", withSarama(t, sarama.SASLHandshakeV0))
 	case "sarama-v1":
 		fmt.Printf("%s\n", withSarama(t, sarama.SASLHandshakeV1))
+	case "kafka-go":
+		fmt.Printf("%s\n", withKafkaGo(t))
 	default:
 		log.Fatalf("unknown client %s", os.Args[1])
 	}
