@@ -34,7 +34,11 @@ const argsOf = (line: string): string[] => line.replace('@', broker.bootstrapSer
 async function inProcess(line: string) {
   const [stdin, stdout, stderr] = [new PassThrough(), new PassThrough(), new PassThrough()];
   const exitCode = await runTool(argsOf(line), { stdin, stdout, stderr }, async () => 1);
-  return { exitCode, stdout: String(stdout.read() ?? ''), stderr: String(stderr.read() ?? '') };
+  return {
+    exitCode,
+    stdout: String(stdout.read(stdout.readableLength) ?? ''),
+    stderr: String(stderr.read(stderr.readableLength) ?? ''),
+  };
 }
 
 const failure = (text: string) => ({ exitCode: 1, stdout: '', stderr: expect.stringContaining(text) });

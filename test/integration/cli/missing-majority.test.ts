@@ -18,7 +18,11 @@ async function tool(line: string) {
   const [stdin, stdout, stderr] = [new PassThrough(), new PassThrough(), new PassThrough()];
   const args = [...line.split(' '), '--bootstrap-server', address];
   const exitCode = await runTool(args, { stdin, stdout, stderr }, async () => 1);
-  return { exitCode, stdout: String(stdout.read() ?? ''), stderr: String(stderr.read() ?? '') };
+  return {
+    exitCode,
+    stdout: String(stdout.read(stdout.readableLength) ?? ''),
+    stderr: String(stderr.read(stderr.readableLength) ?? ''),
+  };
 }
 
 test('commands show what the live broker knows, and name the missing majority', async () => {
