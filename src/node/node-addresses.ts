@@ -80,9 +80,13 @@ export class NodeAddresses {
       .filter((listener) => usesTls(listener.securityProtocol) && isUnverifiable(this.#withCertificates(listener)))
       .map(({ name }) => name);
     if (listeners.length === 0 || !this.advertisesDialledAddress) return;
+    const place =
+      this.#config.clusterSize > 1
+        ? 'with --host (a local cluster takes no advertised.listeners)'
+        : 'in advertised.listeners';
     logger.warn(
       'clients are sent to an IP address, but the certificate has none, so their host name verification will fail; ' +
-        "use one of the certificate's names in advertised.listeners, or as the host to listen on",
+        `give one of the certificate's names ${place}`,
       { listeners },
     );
   }
