@@ -451,6 +451,8 @@ class WaitingFetch implements FetchWaiter {
   readonly #timeout: TimerHandle;
   readonly #earlyEnd: TimerHandle | undefined;
   #readableBytes: number;
+  /** For read_committed, the last stable offset of each partition that had an open transaction when the wait began. */
+  #blockedAt: Map<Partition, Offset> | null = null;
   #resolve!: (results: FetchResult[] | Promise<FetchResult[]>) => void;
   #done = false;
 
@@ -480,6 +482,10 @@ class WaitingFetch implements FetchWaiter {
         partition.highWatermark !== result.highWatermark ||
         partition.lastStableOffset !== result.lastStableOffset ||
         (this.fromFollower && read.missed(result, partition));
+      if (result.lastStableOffset < result.highWatermark && request.isolation === 'transactions-committed') {
+        this.#blockedAt ??= new Map();
+        this.#blockedAt.set(partition, result.lastStableOffset);
+      }
       this.include(partition);
     }
     if (moved) this.end();
@@ -492,7 +498,11 @@ class WaitingFetch implements FetchWaiter {
   }
 
   moreReadable(partition: Partition, bytes: number): void {
-    this.#readableBytes += bytes;
+    // `bytes` omits the records that were replicated before the wait, and have only now become stable. Their size is
+    // unknown without a read, so they count as enough: an early response is better than a late one.
+    const blockedAt = this.#blockedAt?.get(partition);
+    const isUnblocked = blockedAt !== undefined && partition.lastStableOffset > blockedAt;
+    this.#readableBytes += isUnblocked ? this.#request.minBytes : bytes;
     if (this.#readableBytes < this.#request.minBytes) return;
     // Records after the start of an open transaction are replicated but not yet visible to a read_committed client.
     if (this.#request.isolation === 'transactions-committed' && !this.#anythingStable(partition)) return;

@@ -164,6 +164,35 @@ describe('a fetch without enough data', () => {
     expect(await outcome(answer)).toMatchObject([{ lastStableOffset: 3, abortedTransactions: [] }]);
   });
 
+  test.each([
+    ['transactions-committed', null, true],
+    ['transactions-committed', 8, true],
+    ['high-watermark', null, false],
+  ])(
+    'with %s, an earlier transaction that ends and leaves %s unstable ends the wait: %s',
+    async (isolation, next, ends) => {
+      const hosted = await hostedWith(9);
+      const [minBytes] = sizes(hosted.partitions.fetch(newFetch([{ fetchOffset: 4 }])));
+      hosted.log().firstUnstableOffset = 0;
+      const answer = hosted.partitions.fetch(newFetch([{ fetchOffset: ends ? 0 : 9 }], { isolation, minBytes }));
+      await hosted.produce(1);
+      expect(await outcome(answer)).toBe('waiting');
+      hosted.log().firstUnstableOffset = next;
+      await hosted.produce(1);
+      expect((await outcome(answer)) !== 'waiting').toBe(ends);
+    },
+  );
+
+  test('keeps waiting for minBytes if a small transaction begins and ends during the wait', async () => {
+    const hosted = await hostedWith(0);
+    const answer = hosted.partitions.fetch(newFetch([{}], { isolation: 'transactions-committed', minBytes: 10_000 }));
+    for (const offset of [0, null]) {
+      hosted.log().firstUnstableOffset = offset;
+      await hosted.produce(1);
+    }
+    expect(await outcome(answer)).toBe('waiting');
+  });
+
   test('fails a read_committed partition whose aborted transactions cannot be read', async () => {
     const hosted = await hostedWith(1, 2);
     const isolation = 'transactions-committed';
