@@ -10,6 +10,7 @@ import { systemClock, systemRandom, systemTimer } from './base/system.ts';
 import { version } from './base/version.ts';
 import { type Announce, printBanner } from './cli/banner.ts';
 import { runCheck } from './cli/check/check-command.ts';
+import { brokerNotice } from './cli/client/broker-notice.ts';
 import { findLocalBrokers } from './cli/client/local-brokers.ts';
 import { runClientCommand } from './cli/client/run-client-command.ts';
 import type { WaitCommand } from './cli/client/wait.ts';
@@ -221,7 +222,8 @@ function format(command: FormatCommand): void {
 
 async function wait({ host, port, isDefault, timeoutMs }: WaitCommand): Promise<void> {
   const local = await findLocalBrokers([{ host, port }], isDefault);
-  if (local.ownBrokerNotice !== null) notify(printable(local.ownBrokerNotice));
+  const notice = brokerNotice({ host, port }, local);
+  if (notice !== null) notify(printable(notice));
   try {
     // TLS is tried first if the broker is known to use it, because a plaintext attempt would make the broker log a
     // warning.

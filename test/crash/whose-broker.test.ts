@@ -88,6 +88,16 @@ test("a command follows a killed broker into another directory's cluster only if
   expect((await other.ottla(`stop ${at}`)).stdout).toEqual(stderr);
 });
 
+test('"ottla broker" restarts a broker of another directory, although this one has data', async () => {
+  const [owner, other] = [project(), project()];
+  const port = await freePortRow(3);
+  await (await other.start('--port 0')).stop();
+  await owner.start(`--brokers 3 --port ${port}`);
+  for (const action of ['kill 1', 'list', 'restart 1', 'kill 1', 'recover']) {
+    expect(await other.ottla(`broker ${action} --port ${port}`), action).toMatchObject({ exitCode: 0 });
+  }
+});
+
 test.each([
   ['kill', 'restart', 'broker.cjs'],
   ['pause', 'heal', 'ottla'],

@@ -12,6 +12,10 @@ export interface ClientCommand extends ConnectionArguments {
   readonly kind: 'client';
   /** Whether the command also tries the other brokers of the local cluster that an address belongs to. */
   readonly findsCluster: boolean;
+  /** Whether the command can only be meant for a running cluster, and so not for the stopped broker of ./data. */
+  readonly controlsCluster: boolean;
+  /** Whether the command deletes data or moves offsets. */
+  readonly isDestructive: boolean;
   /** False if the command works without a broker. */
   readonly usesBroker: boolean;
   /** The value of `--registry`, which may hold a password. */
@@ -31,12 +35,35 @@ export function addRegistryFlag(command: Command): void {
   command.option('--registry <url>', "another schema registry than the broker's, such as http://localhost:8081");
 }
 
-export function clientCommandOf(name: string, flags: ConnectionFlags, run: ClientCommand['run']): ClientCommand {
+const DESTRUCTIVE_COMMANDS: ReadonlySet<string> = new Set([
+  'reset',
+  'advance',
+  'topics delete',
+  'topics empty',
+  'topics trim',
+  'groups delete',
+  'groups seek',
+  'schemas delete',
+  'snapshot delete',
+  'transactions abort',
+  'acls remove',
+  'users delete',
+]);
+
+/** `words` has the names of the command and of its subcommand. */
+export function clientCommandOf(
+  words: readonly string[],
+  flags: ConnectionFlags & { readonly group?: unknown },
+  run: ClientCommand['run'],
+): ClientCommand {
+  const [name] = words;
   return {
     kind: 'client',
     ...connectionOf(flags),
     // A health check must fail for an address that is down.
     findsCluster: name !== 'wait',
+    controlsCluster: name === 'broker',
+    isDestructive: DESTRUCTIVE_COMMANDS.has(words.join(' ')) || (name === 'consume' && flags.group !== undefined),
     usesBroker: name !== 'completion' && !(name === 'schemas' && flags.registry !== undefined),
     registryUrl: flags.registry ?? null,
     clientId: `ottla-${name}`,

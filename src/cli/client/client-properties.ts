@@ -37,6 +37,8 @@ export interface ClientProperties {
   readonly bootstrap: readonly Endpoint[];
   /** Whether `bootstrap` is the value of OTTLA_BOOTSTRAP. */
   readonly usesBootstrapVariable: boolean;
+  /** Whether no flag, file or variable gives an address. */
+  readonly usesDefaultAddress: boolean;
   readonly tls: CommandTls | null;
   readonly sasl: ClientSasl | null;
   /** It is set inside `ottla run`, unless the user chose an address or an identity. */
@@ -73,7 +75,7 @@ export async function loadClientProperties(
   return reading(source, async () => {
     const values = settingsOf(command);
     const protocol = protocolOf(values);
-    const { bootstrap, usesBootstrapVariable } = addressOf(command, environment, values);
+    const { bootstrap, usesBootstrapVariable, usesDefaultAddress } = addressOf(command, environment, values);
     const enclosing = usesBootstrapVariable ? enclosingBroker(environment) : null;
     const { username, password, caCertificate } = enclosing?.client ?? {};
     const hasIdentity = user !== undefined || [...values.keys()].some((name) => /^(sasl|security)\./.test(name));
@@ -91,6 +93,7 @@ export async function loadClientProperties(
       flags,
       bootstrap,
       usesBootstrapVariable,
+      usesDefaultAddress,
       tls: hasTls ? await loadTls(values, { authorities, findAuthorities }) : null,
       sasl: hasSasl ? await loadSasl(values, { login, mechanism, environment, isFromVariables, isKafkaTool }) : null,
       control: hasIdentity ? undefined : enclosing?.control,
@@ -106,11 +109,12 @@ export function addressOf(
   command: ConnectionArguments,
   environment: NodeJS.ProcessEnv,
   values?: ClientSettings,
-): Pick<ClientProperties, 'bootstrap' | 'usesBootstrapVariable'> {
+): Pick<ClientProperties, 'bootstrap' | 'usesBootstrapVariable' | 'usesDefaultAddress'> {
   const named = command.bootstrap ?? bootstrapIn(values ?? settingsOf(command));
   return {
     bootstrap: named ?? defaultBootstrap(environment),
     usesBootstrapVariable: named === null && Boolean(environment['OTTLA_BOOTSTRAP']),
+    usesDefaultAddress: named === null && !environment['OTTLA_BOOTSTRAP'],
   };
 }
 

@@ -51,9 +51,11 @@ export function addClientCommand(
       visibleGlobalOptions: (each) => (each === command ? [] : sharedOptions()),
     });
   const sharedOptions = () => command.options.filter(({ hidden }) => !hidden);
+  const words: string[] = [name];
+  command.hook('preSubcommand', (_, chosen) => void words.push(chosen.name()));
   const select: Select = (run) =>
     onParsed(
-      clientCommandOf(name, command.opts<ConnectionFlags>(), async (context) => {
+      clientCommandOf(words, command.opts<ConnectionFlags>(), async (context) => {
         checkRepeatedFlags(context.output);
         reportTimeZones(context.output);
         await run(context);

@@ -1,10 +1,10 @@
 /** Says how to correct the connection's settings, in terms of the flags, file or variables that they came from. */
 import type { OptionHints } from '../../toolkit/control-api/remote/failure-causes.ts';
 import { invocation } from '../invocation.ts';
-import { DEFAULT_DATA_DIR, isSelected, runningInstances, wasStartedHere } from '../running-brokers.ts';
+import { DEFAULT_DATA_DIR, isSelected, runningInstances, sharesNetwork, wasStartedHere } from '../running-brokers.ts';
 import type { ClientProperties } from './client-properties.ts';
 import type { ClientFailure } from './client-sockets.ts';
-import { hasOtherDataThan, instancesAt } from './local-brokers.ts';
+import { clientAddresses, hasOtherDataThan, instancesAt } from './local-brokers.ts';
 import { PASSWORD_VARIABLE } from './security-flags.ts';
 
 export interface AdvisedClient extends ClientProperties {
@@ -45,8 +45,10 @@ export async function noListenerAdvice(properties: AdvisedClient): Promise<strin
   const [instance] = await instancesAt(properties.bootstrap);
   if (instance === undefined) {
     const [own] = await runningInstances((each) => isSelected(each, { kind: 'default' }));
-    const start = `Start a broker with "${invocation()}", or give its address with --bootstrap.`;
-    return own === undefined ? start : `${start} "${invocation()} status" shows the one that runs in this directory.`;
+    if (own === undefined) return `Start a broker with "${invocation()}", or give its address with --bootstrap.`;
+    const [address] = sharesNetwork(own) ? clientAddresses(own) : [];
+    if (address !== undefined) return `This directory's broker runs at ${address}.`;
+    return `"${invocation()} status" shows the node that runs in this directory. Give a broker's address with --bootstrap.`;
   }
 
   const sentences = [`Ottla is running as process ${instance.pid}, but does not serve there now.`];

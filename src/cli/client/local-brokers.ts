@@ -6,7 +6,6 @@ import { systemPlace } from '../../io/process-records.ts';
 import { META_PROPERTIES } from '../../log/directory/directory-files.ts';
 import { acceptsConnections } from '../../net/text-sockets.ts';
 import { CLUSTER_FILE } from '../../quorum/directory-contents.ts';
-import { shellWord } from '../invocation.ts';
 import {
   DEFAULT_DATA_DIR,
   disruptionOn,
@@ -22,8 +21,14 @@ import {
 export interface LocalBrokers {
   /** The brokers and clusters that have one of the command's addresses. */
   readonly instances: readonly Instance[];
-  /** It is set if the command uses the default address, and this directory's broker has another one. */
-  readonly ownBrokerNotice: string | null;
+  /** The address of this directory's broker. It is set if the command uses the default address, and that is another one. */
+  readonly ownAddress: string | null;
+}
+
+/** The given address has failed, so the command uses the rest of a cluster that was started in another directory. */
+export interface Detour {
+  readonly failed: Endpoint;
+  readonly startedIn: string;
 }
 
 /** Returns this user's brokers and clusters that have one of the addresses, even if nothing listens there now. */
@@ -38,12 +43,8 @@ export async function findLocalBrokers(addresses: readonly Endpoint[], isDefault
   const instances = found.filter((each) => hasAnyAddress(each, addresses));
 
   const [ownAddress] = found.filter(isOwn).flatMap(clientAddresses);
-  const address = addresses[0]!;
-  if (ownAddress === undefined || (await reachesOneOf(instances.filter(isOwn), address))) {
-    return { instances, ownBrokerNotice: null };
-  }
-  const used = `this command uses ${formatEndpoint(address)}, but this directory's broker is another one.`;
-  return { instances, ownBrokerNotice: `${used} To use that broker, add --bootstrap ${shellWord(ownAddress)}` };
+  const missesOwn = ownAddress !== undefined && !(await reachesOneOf(instances.filter(isOwn), addresses[0]!));
+  return { instances, ownAddress: missesOwn ? ownAddress : null };
 }
 
 /** Another server may have taken the port of a killed broker. */
@@ -52,7 +53,7 @@ async function reachesOneOf(instances: readonly Instance[], address: Endpoint): 
   return instances.length > 0 && !(await acceptsConnections(address, systemTimer));
 }
 
-function clientAddresses({ brokers, listening, processRoles = ['broker'] }: Instance): string[] {
+export function clientAddresses({ brokers, listening, processRoles = ['broker'] }: Instance): string[] {
   if (!processRoles.includes('broker')) return [];
   const served = brokers.flatMap(({ bootstrapServers, disruption }) => (disruption ? [] : (bootstrapServers ?? [])));
   if (served.length > 0) return served;
@@ -69,10 +70,10 @@ function clientAddresses({ brokers, listening, processRoles = ['broker'] }: Inst
 export async function withClusterAddresses(
   given: readonly Endpoint[],
   found: readonly Instance[],
-  notify: (sentence: string) => void,
-): Promise<readonly Endpoint[]> {
+  { controlsCluster }: { readonly controlsCluster: boolean },
+): Promise<{ readonly addresses: readonly Endpoint[]; readonly detour?: Detour }> {
   const [cluster, ...rivals] = found.length > 0 ? found : await missedInstances(given);
-  if (cluster === undefined || cluster.brokers.length < 2 || rivals.length > 0) return given;
+  if (cluster === undefined || cluster.brokers.length < 2 || rivals.length > 0) return { addresses: given };
 
   const own = given.filter((address) => hasAddress(cluster, address));
   const others: Endpoint[] = [];
@@ -86,20 +87,16 @@ export async function withClusterAddresses(
     if (address === undefined && state === 'running') others.push({ host: own[0]!.host, port });
     if (address === undefined || state === 'running') continue;
     // Another server has taken the free port. A command or a login that is meant for it must not reach the cluster.
-    if (state === 'down' && (await acceptsConnections(address, systemTimer))) return given;
+    if (state === 'down' && (await acceptsConnections(address, systemTimer))) return { addresses: given };
     holdsFailedPort ||= state !== 'down';
     failed.push(address);
   }
 
   // This directory's own broker may have used the free port, and the command may be meant for it.
-  if (!holdsFailedPort && hasOtherDataThan(cluster)) return given;
-  if (failed.length === own.length && others.length > 0 && !wasStartedHere(cluster)) {
-    const silent = `the broker at ${formatEndpoint(failed[0]!)} does not serve`;
-    notify(
-      `${silent}, so this command uses the rest of its cluster, which was started in ${cluster.workingDirectory}.`,
-    );
-  }
-  return [...given.filter((address) => !failed.includes(address)), ...others, ...failed];
+  if (!controlsCluster && !holdsFailedPort && hasOtherDataThan(cluster)) return { addresses: given };
+  const addresses = [...given.filter((address) => !failed.includes(address)), ...others, ...failed];
+  const isDetour = failed.length === own.length && others.length > 0 && !wasStartedHere(cluster);
+  return { addresses, ...(isDetour && { detour: { failed: failed[0]!, startedIn: cluster.workingDirectory } }) };
 }
 
 /** Searches all programs, but only if the quick search can have missed one, and the command would otherwise fail. */

@@ -10,6 +10,7 @@ import { KAFKA_OPERATIONS } from '../../toolkit/control-api/kafka-operations.ts'
 import type { OperationTable } from '../../toolkit/control-api/operation.ts';
 import { TestkitError } from '../../toolkit/public/errors.ts';
 import type { Backend } from '../../toolkit/public/operations.ts';
+import { brokerNotice } from './broker-notice.ts';
 import type { ClientCommand } from './client-command.ts';
 import { type ClientProperties, loadClientProperties } from './client-properties.ts';
 import { VERIFICATION_SETTING } from './client-tls.ts';
@@ -92,17 +93,20 @@ export async function runClientCommand(command: ClientCommand, streams: Standard
   }
 }
 
-/** Also says whose broker the command reaches, if the user may expect another one. */
+/** Also says whose broker the command reaches, in one notice, if the user may expect another one. */
 async function chooseBootstrap(
   command: ClientCommand,
-  { bootstrap, usesBootstrapVariable }: ClientProperties,
+  { bootstrap, usesDefaultAddress }: ClientProperties,
   output: Output,
 ): Promise<ClientProperties['bootstrap']> {
-  const notify = (notice: string | null): void => {
-    if (notice !== null && command.usesBroker && !command.json) output.notice(`ottla: ${notice}`);
-  };
-  const isDefault = command.bootstrap === null && command.propertiesFile === null && !usesBootstrapVariable;
-  const { instances, ownBrokerNotice } = await findLocalBrokers(bootstrap, isDefault);
-  notify(ownBrokerNotice);
-  return command.findsCluster ? withClusterAddresses(bootstrap, instances, notify) : bootstrap;
+  const local = await findLocalBrokers(bootstrap, usesDefaultAddress && command.propertiesFile === null);
+  const { addresses, detour } = command.findsCluster
+    ? await withClusterAddresses(bootstrap, local.instances, command)
+    : { addresses: bootstrap };
+  const notice = brokerNotice(bootstrap[0]!, local, {
+    detour,
+    namesOwner: command.isDestructive && usesDefaultAddress,
+  });
+  if (notice !== null && command.usesBroker && !command.json) output.notice(`ottla: ${notice}`);
+  return addresses;
 }
