@@ -118,7 +118,7 @@ export interface FileHandle {
  *
  * - `now`, the default, frees the disk space of the file that it replaces, because callers on a full disk need that
  *   space. On Windows, it blocks for up to a second while another program has one of the files open.
- * - `once` fails at once in that case, for a caller that can postpone its work.
- * - `later` is like `once`, but frees the space in the background, so the rename does not wait for a busy disk either.
+ * - `brief` blocks for at most about 50 ms in that case, for a caller that can postpone its work.
+ * - `later` is like `brief`, but frees the space in the background, so the rename does not wait for a busy disk either.
  */
-export type RenameMode = 'now' | 'once' | 'later';
+export type RenameMode = 'now' | 'brief' | 'later';

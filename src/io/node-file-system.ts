@@ -14,6 +14,7 @@ import type {
   RenameMode,
   VolumeSize,
 } from './file-system.ts';
+import { HeldRenames } from './held-renames.ts';
 import { detachLink, detachSwapLink, isLink } from './linked-file.ts';
 import { removeFile } from './remove-file.ts';
 import { volumeSizeOf } from './volume-size.ts';
@@ -21,29 +22,10 @@ import { volumeSizeOf } from './volume-size.ts';
 /** POSIX's IOV_MAX. libuv does not split a longer list of buffers, and the kernel rejects such a list. */
 const WRITEV_BUFFERS_MAX = 1024;
 
-const HELD_RETRIES = 50;
-const HELD_RETRY_MS = 20;
-
-/**
- * Runs a rename and retries it if the file is busy. On Windows, a rename fails while a virus scanner or indexer has the
- * file open. The wait between attempts blocks the event loop.
- */
-export function retryWhileHeld(action: () => void): void {
-  for (let retry = 0; ; retry++) {
-    try {
-      action();
-      return;
-    } catch (error) {
-      const code = (error as NodeJS.ErrnoException).code ?? '';
-      if (retry === HELD_RETRIES || !['EPERM', 'EACCES', 'EBUSY'].includes(code)) throw error;
-      Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, HELD_RETRY_MS);
-    }
-  }
-}
-
 export class NodeFileSystem implements FileSystem {
   readonly protectsOpenFiles = process.platform === 'win32';
   readonly #clock: Clock | undefined;
+  #heldRenames: HeldRenames | undefined;
 
   constructor(clock?: Clock) {
     this.#clock = clock;
@@ -85,11 +67,13 @@ export class NodeFileSystem implements FileSystem {
 
   rename(from: string, to: string, mode: RenameMode = 'now'): void {
     detachSwapLink(from);
-    if (mode === 'later') freeLater(to, () => fs.renameSync(from, to));
-    else if (mode === 'once') fs.renameSync(from, to);
+    const rename = (): void => fs.renameSync(from, to);
     // A folder is usually held by the broker's own I/O, which cannot end while the event loop is blocked.
-    else if (this.protectsOpenFiles && !this.stat(from).isDirectory) retryWhileHeld(() => fs.renameSync(from, to));
-    else fs.renameSync(from, to);
+    if (this.protectsOpenFiles && !this.stat(from).isDirectory) {
+      this.#heldRenames ??= new HeldRenames(this.#clock);
+      this.#heldRenames.retry(to, mode, rename);
+    } else if (mode === 'later') freeLater(to, rename);
+    else rename();
   }
 
   removeAsync(path: string): Promise<void> {

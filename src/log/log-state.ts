@@ -17,7 +17,7 @@ import type { ProducerState } from './producers/producer-state.ts';
 import type { Hole } from './recovery/holes.ts';
 import type { LoadedLog } from './recovery/log-loader.ts';
 import { LogSegments } from './segment/log-segments.ts';
-import { HELD_TEXT, isShortage, shortageText } from './storage-error.ts';
+import { HELD_TEXT, isTemporary, temporaryCauseText } from './storage-error.ts';
 
 export interface PartitionLogOptions {
   readonly topicPartition: TopicPartition;
@@ -53,8 +53,8 @@ export class LogState {
   /** The pending holes, in offset order. */
   holes: readonly Hole[];
   closed = false;
-  /** Whether a shortage of disk space or file descriptors has been logged since the last successful append. */
-  isShortageLogged = false;
+  /** Whether a temporary failure has been logged since the last successful append. */
+  isPostponementLogged = false;
   /** The kinds of work that are waiting for another program to close a file. Each has been logged. */
   heldWork: Set<HeldWork> | null = null;
   /**
@@ -156,14 +156,14 @@ export class LogState {
   }
 
   /**
-   * Handles a disk error. A shortage of space or file descriptors is temporary and fails only the current operation.
+   * Handles a disk error. A shortage or a held checkpoint is temporary, and fails only the current operation.
    * Any other error takes the log directory offline.
    */
   diskFailed(error: unknown): void {
-    if (!isShortage(error)) this.writer.fail(error);
-    else if (!this.isShortageLogged) {
-      this.isShortageLogged = true;
-      this.environment.logger.warn(`a log operation failed: ${shortageText(error)}`, {
+    if (!isTemporary(error)) this.writer.fail(error);
+    else if (!this.isPostponementLogged) {
+      this.isPostponementLogged = true;
+      this.environment.logger.warn(`a log operation failed: ${temporaryCauseText(error)}`, {
         log: this.name,
         error,
       });

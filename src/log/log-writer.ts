@@ -74,7 +74,7 @@ const DONE: Promise<void> = Promise.resolve();
 /** Shared empty sets, which save memory with thousands of idle logs. Nothing is ever added to them. */
 const NO_SEGMENTS: Set<LogSegment> = new Set();
 const NO_PATHS: Set<string> = new Set();
-const HELD_RETRY_MS = 500;
+const SHORTAGE_RETRY_MS = 500;
 /** The most files that one sync keeps open. After a recovery, a log may have more unsynced files than descriptors. */
 const SYNCED_TOGETHER_MAX = 16;
 /**
@@ -296,7 +296,7 @@ export class LogWriter {
     }
     this.#inFlight = null;
     this.#queue.unshift(group);
-    this.#retryTimer = this.#environment.timer.schedule(HELD_RETRY_MS, () => this.retryHeld());
+    this.#retryTimer = this.#environment.timer.schedule(SHORTAGE_RETRY_MS, () => this.retryHeld());
     this.#wakeWriteWaiters();
     if (this.#held !== null) return;
     this.#held = asStorageError(error);
@@ -437,7 +437,7 @@ export class LogWriter {
           this.#syncWaiters.push(...waiters);
           for (const segment of segments) if (!segment.file.removed) this.addUnsyncedSegment(segment);
           for (const path of paths) this.addUnsyncedPath(path);
-          await sleep(this.#environment.timer, HELD_RETRY_MS);
+          await sleep(this.#environment.timer, SHORTAGE_RETRY_MS);
           if (this.#failure !== null) return;
           continue;
         }

@@ -343,7 +343,7 @@ export class PartitionLog {
       if (aborted !== null) segment.transactionIndex.append(aborted);
     }
 
-    this.#state.isShortageLogged = false;
+    this.#state.isPostponementLogged = false;
     this.#state.logEndOffset = nextOffset;
     this.#state.sizeInBytes += bytes.length;
     return this.#state.writer.append(segment, position, block, bytes.length, nextOffset);

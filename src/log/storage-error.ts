@@ -24,16 +24,21 @@ export function isDiskError(error: unknown): boolean {
 }
 
 /**
- * Whether the disk is full, the process is out of file descriptors, or a checkpoint is held. Such a shortage may be
- * temporary, so the operation is retried later and the directory stays online.
+ * Whether the disk is full, or the process is out of file descriptors. Such a shortage may be temporary, so
+ * the operation is retried later and the directory stays online.
  */
 export function isShortage(error: unknown): boolean {
   const code = codeOf(error);
-  return code === 'ENOSPC' || code === 'EDQUOT' || isHandleShortage(error) || error instanceof HeldCheckpointError;
+  return code === 'ENOSPC' || code === 'EDQUOT' || isHandleShortage(error);
 }
 
-/** Names the cause of a shortage for a log message. */
-export function shortageText(error: unknown): string {
+/** Whether work that may write an offset checkpoint has failed for a temporary cause: a shortage, or a held checkpoint. */
+export function isTemporary(error: unknown): boolean {
+  return isShortage(error) || error instanceof HeldCheckpointError;
+}
+
+/** Names a temporary cause for a log message. */
+export function temporaryCauseText(error: unknown): string {
   return error instanceof HeldCheckpointError ? HELD_TEXT : 'no disk space or file descriptors left';
 }
 
@@ -78,9 +83,9 @@ export class HeldCheckpointError extends Error {
 
 const codeOf = (error: unknown) => (error instanceof Error && 'code' in error ? error.code : undefined);
 
-/** Whether an operation failed for lack of disk space or file descriptors, changed nothing, and can be retried. */
+/** Whether an operation failed for a temporary cause, changed nothing, and can be retried. */
 export function isPostponed(error: unknown): boolean {
-  return error instanceof StorageError && isShortage(error.cause);
+  return error instanceof StorageError && isTemporary(error.cause);
 }
 
 /** A failed fsync must never be retried, because the retry can succeed even though data was lost. */

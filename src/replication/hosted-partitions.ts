@@ -20,7 +20,7 @@ import { runTimeSliced, runToCompletion, type SliceBudget, type Steps } from '..
 import { type Uuid, ZERO_UUID } from '../base/uuid.ts';
 import { FolderTakenError } from '../log/directory/folder-claim.ts';
 import type { LogConfig } from '../log/log-config.ts';
-import { causeOf, HeldCheckpointError, isShortage } from '../log/storage-error.ts';
+import { causeOf, HeldCheckpointError, isTemporary } from '../log/storage-error.ts';
 import { LOST_DIRECTORY } from '../metadata/directory-id.ts';
 import { TopicMetricsTable } from '../metrics/topic-metrics.ts';
 import type { ErrorName } from '../wire/errors.ts';
@@ -554,7 +554,7 @@ export class HostedPartitions implements PartitionLookup {
       if (!(isLoggedOnce && this.#isRetrying))
         this.#logger.error('failed to open a partition log', { topic: topic.name, partition: index, error });
       if (!isTaken) this.#storageFailedIn(error);
-      if (isTaken || isShortage(causeOf(error))) this.#openLater(topic, index, state);
+      if (isTaken || isTemporary(causeOf(error))) this.#openLater(topic, index, state);
       return null;
     }
   }

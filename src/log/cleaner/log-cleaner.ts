@@ -22,18 +22,18 @@ import type { Random } from '../../base/random.ts';
 import { runTimeSliced, type SliceBudget, type Steps } from '../../base/steps.ts';
 import { isInternalTopic } from '../../base/topic-name.ts';
 import type { FileSystem } from '../../io/file-system.ts';
-import { readOffsetCheckpoint, writeOffsetCheckpoint } from '../directory/checkpoint-file.ts';
+import type { DirectoryCheckpoints } from '../directory/directory-checkpoints.ts';
 import type { LogConfig } from '../log-config.ts';
-import { CLEANED_SUFFIX, CLEANER_OFFSET_CHECKPOINT, isLogFolderFile, partitionDirectoryName } from '../log-files.ts';
+import { CLEANED_SUFFIX, isLogFolderFile, partitionDirectoryName } from '../log-files.ts';
 import type { PartitionLog } from '../partition-log.ts';
 import {
-  CorruptFileError,
   causeOf,
+  HELD_TEXT,
   HeldCheckpointError,
   isDiskError,
   isHeldOpen,
   isShortage,
-  shortageText,
+  isTemporary,
 } from '../storage-error.ts';
 import type { CleanablePart } from './cleanable-part.ts';
 import type { CleanedGroup, CompactionJob, CompactionResult } from './compaction.ts';
@@ -90,6 +90,7 @@ export interface CleanerDirectory {
   readonly random: Random;
   readonly logger: Logger;
   readonly ages?: Ages | undefined;
+  readonly checkpoints: Pick<DirectoryCheckpoints, 'cleanerOffsets' | 'writeCleanerOffsets'>;
   logs(): Iterable<PartitionLog>;
   storageFailed(error: unknown): void;
 }
@@ -126,7 +127,7 @@ export class LogCleaner {
   constructor(directory: CleanerDirectory, options: CleanerOptions) {
     this.#directory = directory;
     this.#options = options;
-    this.#checkpoints = this.#readCheckpoints();
+    this.#checkpoints = directory.checkpoints.cleanerOffsets;
   }
 
   start(): void {
@@ -165,7 +166,7 @@ export class LogCleaner {
     this.#running?.compaction.abort();
   }
 
-  /** Drops the checkpoint of a deleted log, so that a later log with the same name does not inherit it. */
+  /** Drops the checkpoint of a deleted log. If that write fails, the creation of a log with the same name repeats it. */
   logDeleted(name: string): void {
     if (this.#checkpoints.delete(name)) this.#writeCheckpoints();
   }
@@ -384,31 +385,19 @@ export class LogCleaner {
     }
   }
 
-  #readCheckpoints(): Map<string, Offset> {
-    const { fileSystem, path, logger } = this.#directory;
-    try {
-      return readOffsetCheckpoint(fileSystem, `${path}/${CLEANER_OFFSET_CHECKPOINT}`);
-    } catch (error) {
-      if (!(error instanceof CorruptFileError)) throw error;
-      // Without the checkpoint, the logs are simply compacted from the start again.
-      logger.warn('ignoring a corrupt checkpoint file', { reason: error.message });
-      return new Map();
-    }
-  }
-
   #writeCheckpoints(): boolean {
-    const { fileSystem, path, logger } = this.#directory;
+    const { checkpoints, path, logger } = this.#directory;
     try {
-      writeOffsetCheckpoint(fileSystem, `${path}/${CLEANER_OFFSET_CHECKPOINT}`, this.#checkpoints);
+      checkpoints.writeCleanerOffsets();
       this.#isCheckpointStale = false;
       return true;
     } catch (error) {
-      // A stale checkpoint is harmless, because compacting a range twice gives the same result.
-      if (!isShortage(error)) this.#directory.storageFailed(error);
+      // A checkpoint that lags is harmless, because compacting a range twice gives the same result.
+      if (!isTemporary(error)) this.#directory.storageFailed(error);
       else if (error instanceof HeldCheckpointError && !this.#isCheckpointStale) {
-        logger.warn(`checkpoint postponed: ${shortageText(error)}`, { directory: path, error });
+        logger.warn(`checkpoint postponed: ${HELD_TEXT}`, { directory: path, error });
       }
-      this.#isCheckpointStale = isShortage(error);
+      this.#isCheckpointStale = isTemporary(error);
       return false;
     }
   }

@@ -7,7 +7,7 @@
 import { errorMessage } from '../../base/error-text.ts';
 import type { Offset } from '../../base/flavor.ts';
 import { decodeText } from '../../base/text-file.ts';
-import { atomicWriteFile, ReplacedFile, replaceFileSynced, replaceFileUnsynced } from '../../io/atomic-write.ts';
+import { ReplacedFile, replaceFileSynced, replaceFileUnsynced } from '../../io/atomic-write.ts';
 import type { FileSystem, RenameMode } from '../../io/file-system.ts';
 import { CorruptFileError, HeldCheckpointError, isHeldOpen } from '../storage-error.ts';
 
@@ -51,18 +51,6 @@ export function readOffsetCheckpoint(fileSystem: FileSystem, path: string): Map<
     offsets.set(`${topic}-${partition}`, Number(offset));
   }
   return offsets;
-}
-
-export function writeOffsetCheckpoint(
-  fileSystem: FileSystem,
-  path: string,
-  offsets: ReadonlyMap<string, Offset>,
-): void {
-  try {
-    atomicWriteFile(fileSystem, path, renderOffsets(offsets), 'once');
-  } catch (error) {
-    throw postponable(fileSystem, error);
-  }
 }
 
 function postponable(fileSystem: FileSystem, error: unknown): unknown {
@@ -131,7 +119,7 @@ export class OffsetCheckpoint {
   }
 
   /** Writes the file synchronously. The mode `now` is for a caller that cannot postpone the write. */
-  writeNow(offsets: ReadonlyMap<string, Offset>, mode: RenameMode = 'once'): void {
+  writeNow(offsets: ReadonlyMap<string, Offset>, mode: RenameMode = 'brief'): void {
     if (this.holds(offsets)) return;
     this.#inFlight = offsets;
     try {

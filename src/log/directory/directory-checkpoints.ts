@@ -15,7 +15,7 @@ import {
   RECOVERY_POINT_CHECKPOINT,
   REPLICATION_OFFSET_CHECKPOINT,
 } from '../log-files.ts';
-import { CorruptFileError, HeldCheckpointError, isShortage, shortageText } from '../storage-error.ts';
+import { CorruptFileError, HeldCheckpointError, isTemporary, temporaryCauseText } from '../storage-error.ts';
 import { OffsetCheckpoint, readOffsetCheckpoint } from './checkpoint-file.ts';
 
 export interface DirectoryCheckpointsOptions {
@@ -58,9 +58,12 @@ export class DirectoryCheckpoints {
   readonly highWatermarks: ReadonlyMap<string, Offset>;
   /** The offset that each log had at least reached before this start. */
   readonly endOffsets: Map<string, Offset>;
+  /** The first dirty offset of each compacted log. The cleaner changes them, and then calls `writeCleanerOffsets`. */
+  readonly cleanerOffsets: Map<string, Offset>;
   readonly #options: DirectoryCheckpointsOptions;
   /** The content of `cleaner-offset-checkpoint` at start-up. */
   readonly #cleaned: ReadonlyMap<string, Offset>;
+  readonly #cleanerOffsets: OffsetCheckpoint;
   readonly #recoveryPoints: OffsetCheckpoint;
   readonly #logStartOffsets: OffsetCheckpoint;
   readonly #highWatermarks: OffsetCheckpoint;
@@ -75,8 +78,8 @@ export class DirectoryCheckpoints {
    * The queued write that has not started yet. Further callers of `save` wait for it instead of queuing another write.
    */
   #queuedSave: Promise<void> | null = null;
-  /** True if a shortage has been logged, and not all checkpoints have succeeded since. */
-  #isShortageLogged = false;
+  /** True if a postponement has been logged, and not all checkpoints have succeeded since. */
+  #isPostponementLogged = false;
   /**
    * False until the logs are loaded. No checkpoint is written before then, because it would omit the entries of logs
    * that are not loaded yet.
@@ -96,6 +99,8 @@ export class DirectoryCheckpoints {
     }
     this.#logStartOffsets = this.#checkpointOf(LOG_START_OFFSET_CHECKPOINT);
     this.#cleaned = this.#read(CLEANER_OFFSET_CHECKPOINT);
+    this.#cleanerOffsets = this.#checkpointOf(CLEANER_OFFSET_CHECKPOINT, this.#cleaned);
+    this.cleanerOffsets = new Map(this.#cleaned);
   }
 
   /** Returns 0 if the checkpoint has no entry for the log. */
@@ -120,10 +125,21 @@ export class DirectoryCheckpoints {
   forget(name: string): void {
     if (!this.#begun || this.#ended) return;
     if (this.#recoveryPoints.mayHave(name) || this.#logStartOffsets.mayHave(name)) this.write();
-    if (!this.#highWatermarks.mayHave(name)) return;
+    if (!this.#highWatermarks.mayHave(name) && !this.#cleanerOffsets.mayHave(name)) return;
+
     // Drop the entries of all deleted logs in one write, because thousands of them may be about to be recreated.
     const present = new Map(this.#options.logs());
-    this.#highWatermarks.writeNow(this.#highWatermarks.latest((other) => other !== name && present.has(other)));
+    const isKept = (other: string): boolean => other !== name && present.has(other);
+    if (this.#highWatermarks.mayHave(name)) this.#highWatermarks.writeNow(this.#highWatermarks.latest(isKept));
+    if (!this.#cleanerOffsets.mayHave(name)) return;
+    // Below an inherited offset, the cleaner would drop a tombstone and keep the values that it deletes.
+    for (const other of this.cleanerOffsets.keys()) if (!isKept(other)) this.cleanerOffsets.delete(other);
+    this.writeCleanerOffsets();
+  }
+
+  /** Writes `cleaner-offset-checkpoint` synchronously. Throws if that fails. */
+  writeCleanerOffsets(): void {
+    this.#cleanerOffsets.writeNow(new Map(this.cleanerOffsets));
   }
 
   /** Starts checkpointing. Called once all logs are loaded. */
@@ -177,12 +193,12 @@ export class DirectoryCheckpoints {
 
   #failed(error: unknown): void {
     if (this.#ended) return;
-    if (isShortage(error)) {
-      // A shortage only delays the checkpoint, and checkpoints are allowed to lag.
+    if (isTemporary(error)) {
+      // This only delays the checkpoint, and checkpoints are allowed to lag.
       const { logger, path, recoveryPointCheckpointIntervalMs } = this.#options;
-      if (!this.#isShortageLogged)
-        logger.warn(`checkpoint postponed: ${shortageText(error)}`, { directory: path, error });
-      this.#isShortageLogged = true;
+      if (!this.#isPostponementLogged)
+        logger.warn(`checkpoint postponed: ${temporaryCauseText(error)}`, { directory: path, error });
+      this.#isPostponementLogged = true;
       const retriesSoon = error instanceof HeldCheckpointError || this.#current().unsaved.length > 0;
       this.later(retriesSoon ? LOG_START_RETRY_MS : recoveryPointCheckpointIntervalMs);
     } else {
@@ -240,11 +256,11 @@ export class DirectoryCheckpoints {
       this.#recoveryPoints.write(current.recoveryPoints),
       this.#logStartOffsets.write(current.logStartOffsets),
       // The caller writes the high watermarks again only if they have moved.
-      this.#isShortageLogged && this.#highWatermarks.retry(),
+      this.#isPostponementLogged && this.#highWatermarks.retry(),
     ]);
     this.#confirmLogStartOffsets(current);
     const failures = results.filter((result) => result.status === 'rejected');
-    if (failures.length === 0) this.#isShortageLogged = false;
+    if (failures.length === 0) this.#isPostponementLogged = false;
     for (const { reason } of failures) this.#failed(reason);
   }
 

@@ -4,7 +4,7 @@ import type { TopicPartition } from '../../base/topic-partition.ts';
 import { ONE_UUID, type Uuid, ZERO_UUID } from '../../base/uuid.ts';
 import { partitionDirectoryName, renamedDirectoryName } from '../log-files.ts';
 import type { PartitionLog } from '../partition-log.ts';
-import { asStorageError, isFailedSync, isHandleShortage, isHeld, isShortage } from '../storage-error.ts';
+import { asStorageError, isFailedSync, isHandleShortage, isHeld, isShortage, isTemporary } from '../storage-error.ts';
 import type { DirectoryCheckpoints } from './directory-checkpoints.ts';
 import { readPartitionMetadata, writePartitionMetadata } from './directory-files.ts';
 import type { CreateLogOptions, DirectoryHealth, FoundLog, LogDirectoryOptions } from './directory-types.ts';
@@ -64,7 +64,7 @@ export class FolderChanges {
       return log;
     } catch (error) {
       if (error instanceof FolderTakenError) throw error;
-      if (!isShortage(error)) throw this.#options.goOffline(error);
+      if (!isTemporary(error)) throw this.#options.goOffline(error);
       if (created !== null) this.#removeNow(created);
       throw asStorageError(error);
     }

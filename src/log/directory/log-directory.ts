@@ -516,6 +516,7 @@ export class LogDirectory {
       {
         ...this.#environment,
         path: this.path,
+        checkpoints: this.#checkpoints,
         logs: () => this.#logs.values(),
         storageFailed: (error) => this.#goOffline(error),
       },

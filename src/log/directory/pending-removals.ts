@@ -8,7 +8,7 @@ import type { FileSystem } from '../../io/file-system.ts';
 import { HELD_TEXT, isHeldOpen } from '../storage-error.ts';
 import { folderContent, logFileNames, removeEmptiedFolder } from './log-folders.ts';
 
-const HELD_RETRY_MS = 5000;
+const REMOVAL_RETRY_MS = 5000;
 
 export interface PendingRemovalsOptions {
   readonly fileSystem: FileSystem;
@@ -90,7 +90,7 @@ export class PendingRemovals {
     const start = (): void => {
       this.#timers.delete(handle);
       this.#lastRemoval = this.#lastRemoval.then(async () => {
-        if ((await remove()) === 'held') this.#later(HELD_RETRY_MS, remove);
+        if ((await remove()) === 'held') this.#later(REMOVAL_RETRY_MS, remove);
       });
     };
     const handle = this.#timer.schedule(delayMs, start);

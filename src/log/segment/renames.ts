@@ -12,12 +12,12 @@ export class Renames {
     this.#fileSystem = fileSystem;
   }
 
-  /** Changes the suffix of those files that exist. It does not wait for another program to close one. */
+  /** Changes the suffix of those files that exist. It waits only briefly for another program to close one. */
   changeSuffix(paths: readonly string[], suffixes: { readonly from: string; readonly to: string }): void {
     for (const path of paths) {
       const [from, to] = [path + suffixes.from, path + suffixes.to];
       if (!this.#fileSystem.exists(from)) continue;
-      this.#fileSystem.rename(from, to, 'once');
+      this.#fileSystem.rename(from, to, 'brief');
       this.#done.push([from, to]);
     }
   }

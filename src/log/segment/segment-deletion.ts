@@ -167,7 +167,7 @@ export function deleteSnapshot(log: LogState, offset: Offset, paths: string[]): 
   const path = `${log.directory}/${segmentFileName(offset, PRODUCER_SNAPSHOT_SUFFIX)}`;
   if (!fileSystem.exists(path)) return;
   try {
-    fileSystem.rename(path, path + DELETED_SUFFIX, 'once');
+    fileSystem.rename(path, path + DELETED_SUFFIX, 'brief');
     paths.push(path + DELETED_SUFFIX);
   } catch (error) {
     if (!isHeldOpen(fileSystem, error)) throw error;

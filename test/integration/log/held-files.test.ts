@@ -170,6 +170,29 @@ test.each([`${'0'.repeat(19)}3\\.log$`, `${'0'.repeat(19)}3\\.txnindex$`, '\\.lo
   },
 );
 
+test.each([false, true])(
+  'a crash during a swap loses nothing after a .cleaned file was left (held: %s)',
+  async (isHeld) => {
+    const { disk, log, wait, writeSegment } = await start();
+    for (const values of [{ trimmed: '1' }, { a: '1' }, { a: '2', b: '1' }]) await writeSegment(values);
+    log.deleteSegmentsBefore(3);
+    await log.saveLogStartOffset();
+    // The leftover's segment is gone, so no later compaction replaces the file.
+    disk.writeFile(`/data/t-0/${FIRST}.log.cleaned`, '');
+    disk.syncDirectory('/data/t-0');
+    const holder = isHeld ? hold(disk, new RegExp(`${FIRST}\\.log\\.cleaned$`)) : null;
+    const compact = async () => {
+      await wait(2);
+      holder?.release();
+      await wait(2);
+    };
+    for (const point of await crashPoints(disk, compact, () => null)) {
+      expect(await valuesAfter(point.disk), `${point.crash} before ${point.before}`).toEqual({ a: '2', b: '1' });
+    }
+    expect(await readCommitted(log, log.logEndOffset)).toHaveLength(2);
+  },
+);
+
 test("a held file does not delay another log's compaction", async () => {
   const { disk, directory, wait, writeSegment } = await start();
   await writeSegment({ a: '1' });

@@ -26,7 +26,7 @@ function refuse(syscall: string, path: string, code = 'EPERM'): never {
 }
 
 export interface Holder {
-  /** The operations that were refused. A rename that would have blocked the event loop is a `wait`. */
+  /** The operations that were refused. A rename that would have blocked the event loop for a second is a `wait`. */
   readonly refusals: ('rename' | 'wait' | 'unlink')[];
   release(): void;
 }

@@ -5,7 +5,7 @@ import { afterEach, describe, expect, test } from 'vitest';
 import { atomicWriteFile } from '../../../src/io/atomic-write.ts';
 import { type FileLock, type FileSystem, HELD_BY_THIS_PROCESS } from '../../../src/io/file-system.ts';
 import { MemoryFileSystem } from '../../../src/io/memory-file-system.ts';
-import { NodeFileSystem, retryWhileHeld } from '../../../src/io/node-file-system.ts';
+import { NodeFileSystem } from '../../../src/io/node-file-system.ts';
 import { SimulatedDisk } from '../../support/disks/simulated-disk.ts';
 
 const folders: string[] = [];
@@ -223,17 +223,4 @@ describe('a crash of the simulated disk', () => {
     fileSystem.fault = null;
     expect(fileSystem.crashClone('kill').readFile('/bad').toString()).toBe('x');
   });
-});
-
-test('an operation on a file that another process briefly holds is retried, but other errors are not', () => {
-  const codes = ['EBUSY', 'EPERM', 'EACCES'];
-  const failNext = (): void => {
-    const code = codes.shift();
-    if (code !== undefined) throw Object.assign(new Error(code), { code });
-  };
-  retryWhileHeld(failNext);
-  expect(codes).toEqual([]);
-  codes.push('ENOENT', 'EBUSY');
-  expect(() => retryWhileHeld(failNext)).toThrow('ENOENT');
-  expect(codes).toEqual(['EBUSY']);
 });

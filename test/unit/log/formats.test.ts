@@ -6,10 +6,10 @@ import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import type { Long } from '../../../src/base/long.ts';
 import {
+  OffsetCheckpoint,
   readLeaderEpochCheckpoint,
   readOffsetCheckpoint,
   writeLeaderEpochCheckpoint,
-  writeOffsetCheckpoint,
 } from '../../../src/log/directory/checkpoint-file.ts';
 import {
   readCleanShutdownMarker,
@@ -252,7 +252,7 @@ describe('docs/internals/formats.md', () => {
         ['with-dashes-11', 7],
       ]),
     );
-    writeOffsetCheckpoint(disk, '/d/o2', offsets);
+    new OffsetCheckpoint(disk, '/d/o2', new Map()).writeNow(offsets);
     expect(text('o2')).toBe(text('o'));
 
     disk.writeFile('/d/e', block('example', 'leader-epoch-checkpoint'));
