@@ -194,14 +194,14 @@ export const DIFFERENCES: readonly Difference[] = [
     reason: NEW_OPERATIONS,
   },
   {
-    file: 'c369e6e0:test/integration/security/tls/broker.test.ts',
+    file: '3a1a47ae:test/integration/security/tls/broker.test.ts',
     test: 'warns once about its expired certificate',
     error: /clients are sent to an IP address/,
     reason:
       'The test compares all warnings, and another one now says that its certificate lacks the advertised address.',
   },
   {
-    file: 'c369e6e0:docs/start/test-frameworks.md, program 2',
+    file: '3a1a47ae:docs/start/test-frameworks.md, program 2',
     test: 'program 2',
     error: /for 1 record in topic "orders", but found none.*topic ordres was created/s,
     reason: 'This is no difference. The example misspells a topic on purpose, to show what a failure prints.',
