@@ -76,7 +76,7 @@ const PARTS = {
   suggestions: ['base/suggestion'],
   sockets: ['io/(lock|record)-socket'],
   disk: [
-    'io/(file-lock|link-ownership|linked-file|lock-holder|volume-size|deferred-free)',
+    'io/(file-lock|held-renames|link-ownership|linked-file|lock-holder|volume-size|deferred-free)',
     'log/(truncation|saved-records|recovery/(leftovers|lost-segments|holes)|cleaner/(cleanable-part|retention)|segment/(batch-scanner|segment-deletion|renames)|directory/(lock-fence|log-folders|idle-syncs))',
     'metadata/image-records',
     'replication/damaged-replicas',
@@ -161,7 +161,7 @@ const PARTS = {
   managed: ['cli/managed/(?!managed-arguments).*'],
   cli: ['main', 'cli', 'local/seed-files', 'npm'],
   cluster: [
-    'local/(local-cluster|local-broker|cluster-.*|embedded-links|own-connections|pausable-platform)',
+    'local/(local-cluster|local-broker|lasting-refusal|cluster-.*|embedded-links|own-connections|pausable-platform)',
     'net/(free-ports|severable-network|node-connection)',
     'raft/raft-wire',
     'replication/replica-fetcher',

@@ -311,7 +311,7 @@ export class ClusterDirectory {
     });
   }
 
-  /** Returns why no broker of a running cluster may be restarted, or null. */
+  /** Returns why no broker of a running cluster may be restarted now, or null. Confirm it with `lastingRefusal`. */
   restartRefusal(): ClusterError | null {
     if (this.#fileSystem instanceof MemoryFileSystem) return null;
     return lostQuorumError(this.#fileSystem, this.#path, this.layout);

@@ -44,6 +44,7 @@ import {
 import { type Placement, placeCluster } from './cluster-placement.ts';
 import { createTopicsAt } from './cluster-topics.ts';
 import { embeddedLinks } from './embedded-links.ts';
+import { lastingRefusal } from './lasting-refusal.ts';
 import { LocalBroker, noSuchBroker } from './local-broker.ts';
 import type { LocalSecurity } from './local-security.ts';
 import { OwnConnections } from './own-connections.ts';
@@ -296,7 +297,9 @@ export class LocalCluster implements BrokerControl {
     const { dataDir, policies, authorizer, logger } = this.#options;
     const { nodeId, fileSystem } = member;
     const { layout } = this.#directory;
-    const refusal = this.#hasStarted ? this.#directory.restartRefusal() : null;
+    const refusal = this.#hasStarted
+      ? await lastingRefusal(() => this.#directory.restartRefusal(), platform.timer)
+      : null;
     if (refusal !== null) throw refusal;
     return Node.start({
       config: this.#configOf(member),

@@ -156,6 +156,9 @@ export function quorumReplica({ raft, clusterId }: MetadataQuorum): QuorumReplic
     get voters() {
       return raft.voters;
     },
+    get isJoining() {
+      return raft.isJoining;
+    },
     get leaderId() {
       return raft.leaderId;
     },

@@ -197,6 +197,10 @@ export class RaftDriver {
     return this.#ownVoter.problem;
   }
 
+  get isJoining(): boolean {
+    return this.#ownVoter.isJoining;
+  }
+
   get voters(): VoterSet {
     return this.#quorum.voters;
   }

@@ -94,6 +94,12 @@ export class OwnVoterUpkeep {
     this.#options.logger.error(problem);
   }
 
+  /** Whether this node is no voter yet, and will add itself to the voters. */
+  get isJoining(): boolean {
+    const { autoJoin, endpoints } = this.#options;
+    return autoJoin && endpoints.length > 0 && this.#driver.quorum().kraftVersion > 0 && !this.#driver.core().isVoter;
+  }
+
   /** Asks the leader to update this voter's changed endpoints, or to add this node if auto-join is on (KIP-853). */
   maybeUpdateVoterSet(): void {
     const { transport, logger, timer, requestTimeoutMs } = this.#options;
@@ -116,13 +122,13 @@ export class OwnVoterUpkeep {
   }
 
   #change(transport: RaftTransport, address: Address): Promise<void> | null {
-    const { self, endpoints, autoJoin } = this.#options;
+    const { self, endpoints } = this.#options;
     const stale = this.ifStale();
     const { epoch } = this.#driver.core();
     if (stale !== null) return transport.updateVoter(address, stale, epoch);
     const { voters, kraftVersion } = this.#driver.quorum();
     if (kraftVersion === 0) return this.#report(transport, address, epoch);
-    if (!autoJoin || this.#driver.core().isVoter || endpoints.length === 0) return null;
+    if (!this.isJoining) return null;
     // If this node's disk was replaced, the voter set still lists the node with its old directory id. Remove that entry
     // first. A later attempt adds the node with its new directory id.
     const before = voters.voter(self.replicaId);

@@ -22,6 +22,8 @@ export interface QuorumReplica {
   /** Returns null if this replica is not the leader. */
   describe(): QuorumView | null;
   readonly voters: VoterSet;
+  /** Whether auto-join has yet to make this node a voter. */
+  readonly isJoining: boolean;
   readonly leaderId: number | null;
   readonly leaderEpoch: number;
   readonly leaderAddress: Address | null;

@@ -3,7 +3,9 @@
  * ephemeral cluster, and so that the supervisor does not take the kill for a crash.
  */
 
+import type { Timer } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
+import { lastingRefusal } from '../../local/lasting-refusal.ts';
 import { noSuchBroker } from '../../local/local-broker.ts';
 import { ClusterError } from '../../node/public-errors.ts';
 import type { BrokerAction } from '../../toolkit/control-api/brokers/broker-control.ts';
@@ -21,6 +23,7 @@ export interface MemberChangesOptions {
   readonly restartRefusal: () => ClusterError | null;
   /** Called after a change has ended. */
   readonly onChanged: () => void;
+  readonly timer: Timer;
   readonly logger: Logger;
 }
 
@@ -95,7 +98,7 @@ export class MemberChanges {
   }
 
   async #change(nodeId: number, action: BrokerAction): Promise<void> {
-    const { nodeIds, placementOf, isStopping, onChanged, logger } = this.#options;
+    const { nodeIds, placementOf, isStopping, restartRefusal, onChanged, timer, logger } = this.#options;
     const member = this.#members.get(nodeId);
     if (member === undefined) throw noSuchBroker(nodeId, nodeIds);
     if (isStopping()) throw new ClusterError('The cluster is stopping.', { code: 'OTTLA_NOT_RUNNING' });
@@ -107,8 +110,12 @@ export class MemberChanges {
     if (action === 'recover' && member.state === 'running' && member.pending.size === 0) return;
     if (!isRepair(action)) this.#assertNotLast(nodeId, action);
     const startsBroker = action === 'restart' || (action === 'recover' && member.state === 'down');
-    const refusal = startsBroker ? this.#options.restartRefusal() : null;
-    if (refusal !== null) throw refusal;
+    if (startsBroker && restartRefusal() !== null) {
+      const refusal = await lastingRefusal(restartRefusal, timer);
+      if (refusal !== null) throw refusal;
+      // The checks above may be outdated after the wait.
+      return this.#change(nodeId, action);
+    }
     const id = this.#nextId++;
     const { state, failure } = await new Promise<Outcome>((settle) => {
       member.pending.set(id, { action, settle });

@@ -23,6 +23,7 @@ import {
   memberSettings,
   nodeIdsOf,
 } from '../../local/cluster-layout.ts';
+import { lastingRefusal } from '../../local/lasting-refusal.ts';
 import type { MetadataProgress } from '../../node/node.ts';
 import type { KdcControl } from '../../toolkit/control-api/kdc/kdc-control.ts';
 import type { StartupContent } from '../../toolkit/control-api/seeds/startup-schemas.ts';
@@ -115,7 +116,8 @@ export class Supervisor {
       nodeIds: this.#members.map(({ nodeId }) => nodeId),
       placementOf: (nodeId) => this.#placementOf(this.#members[nodeId - 1]!),
       isStopping: () => this.#isStopping,
-      restartRefusal: () => options.directory.restartRefusal(),
+      restartRefusal: () => this.#restartRefusal(),
+      timer: options.timer,
       onChanged: () => this.#reportChange(),
       logger: options.logger,
     });
@@ -338,7 +340,7 @@ export class Supervisor {
   }
 
   #onExit(member: Member, reason: string, keys: readonly string[]): void {
-    const { directory, timer, logger } = this.#options;
+    const { timer, logger } = this.#options;
     if (this.#isStopping) return;
     if (!this.#isRunning) {
       this.#startFailure ??= blame(new ClusterError(`Broker ${member.nodeId} did not start: ${reason}`), ...keys);
@@ -350,10 +352,19 @@ export class Supervisor {
     logger.warn('a broker exited; restarting it', { node: member.nodeId, reason, delayMs });
     member.restart = timer.schedule(delayMs, () => {
       member.restart = null;
-      const refusal = directory.restartRefusal();
-      if (refusal === null) this.#spawn(member);
-      else void this.#fail(refusal.message);
+      void this.#restart(member);
     });
+  }
+
+  async #restart(member: Member): Promise<void> {
+    const refusal = await lastingRefusal(() => this.#restartRefusal(), this.#options.timer);
+    if (refusal !== null) await this.#fail(refusal.message);
+    else if (!this.#isStopping) this.#spawn(member);
+  }
+
+  /** A stop ends the wait for a verdict. */
+  #restartRefusal(): ClusterError | null {
+    return this.#isStopping ? null : this.#options.directory.restartRefusal();
   }
 
   async #fail(message: string): Promise<void> {

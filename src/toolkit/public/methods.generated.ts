@@ -187,8 +187,8 @@ export abstract class PlainMethods {
   }
 
   /**
-   * Brings back every killed, paused and isolated broker. Resolves when the cluster has a controller, and every partition
-   * has a leader and a full ISR. On a single broker, it does nothing.
+   * Brings back every killed, paused and isolated broker. Resolves when the cluster has a controller, every controller with
+   * auto-join is a voter, and every partition has a leader and a full ISR. On a single broker, it does nothing.
    */
   async recover(): Promise<void> {
     await this.#call('recover', {});

@@ -425,8 +425,8 @@ export const DEFINITIONS = {
     brokerChange('heal', "End a broker's pause or isolation"),
   ),
   /**
-   * Brings back every killed, paused and isolated broker. Resolves when the cluster has a controller, and every partition
-   * has a leader and a full ISR. On a single broker, it does nothing.
+   * Brings back every killed, paused and isolated broker. Resolves when the cluster has a controller, every controller with
+   * auto-join is a voter, and every partition has a leader and a full ISR. On a single broker, it does nothing.
    */
   recover: define('POST /cluster/recover')<NoInput, null>({
     summary: 'Bring back all killed, paused and isolated brokers, and wait for full ISRs',

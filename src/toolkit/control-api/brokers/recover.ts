@@ -26,6 +26,7 @@ export const checkWhole: NodeOperation<null, string | number> = {
         if (isr.length < replicas.length) return `${topic}-${index} has replicas outside its ISR`;
       }
     }
+    if (node.quorum.isJoining) return `controller ${node.nodeId} is not a voter yet`;
     return node.quorum.leaderId ?? 'there is no active controller';
   },
 };

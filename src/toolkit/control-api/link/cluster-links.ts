@@ -133,7 +133,7 @@ export interface TestkitNode {
   readonly ages: Ages;
   readonly timeBudget: TimeBudget;
   readonly controller: Controller;
-  readonly quorum: Pick<QuorumReplica, 'voters' | 'leaderId'>;
+  readonly quorum: Pick<QuorumReplica, 'voters' | 'isJoining' | 'leaderId'>;
   readonly logDirectories: LogDirectories;
   readonly partitions: HostedPartitions;
   readonly groups: GroupCoordinatorService;
