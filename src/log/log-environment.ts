@@ -48,8 +48,8 @@ export interface LogEnvironment {
   logStartOffsetAdvanced(log: TopicPartition): void;
   /** Checkpoints the log start offsets. Never rejects: on a full disk, the write is retried later. */
   saveLogStartOffsets(): Promise<void>;
-  /** Reports that the log was truncated or reset to `logEndOffset`, so its cleaner checkpoint must not exceed that. */
-  logTruncated(log: string, logEndOffset: Offset): void;
+  /** Durably marks the records from `offset` on as not compacted, so that new ones can replace them. May throw. */
+  lowerCleanerOffset(log: string, offset: Offset, mode?: RenameMode): void;
   /**
    * Writes the checkpoints synchronously. A lowered recovery point must be on disk before the log is truncated.
    * Otherwise recovery after a crash would skip the records that are appended after the truncation.

@@ -78,6 +78,7 @@ export async function truncateTo(log: LogState, offset: Offset): Promise<void> {
   }
   const prepare = () => {
     lowerRecoveryPoint(log, offset);
+    log.environment.lowerCleanerOffset(log.name, offset);
     if (offset <= log.segments.firstBaseOffset) tryNewSegment(log, offset);
     else tryHandles(log, log.segments.closedFrom(offset - 1)[0] ?? log.segments.active);
   };
@@ -113,6 +114,7 @@ export async function truncateFullyAndStartAt(log: LogState, offset: Offset): Pr
   await log.writer.drained();
   const prepare = () => {
     lowerRecoveryPoint(log, Math.min(offset, log.segments.firstBaseOffset));
+    log.environment.lowerCleanerOffset(log.name, offset);
     tryNewSegment(log, offset);
   };
   await change(log, prepare, () => resetLog(log, offset));
@@ -145,7 +147,8 @@ function ended(log: LogState, logEndOffset: Offset): void {
   log.sizeInBytes = log.segments.sizeInBytes;
   if (log.logStartOffset > logEndOffset) log.logStartOffset = logEndOffset;
   log.savedLogStartOffset = Math.min(log.savedLogStartOffset, log.logStartOffset);
-  log.environment.logTruncated(log.name, logEndOffset);
+  // The log ends before the requested offset if that was inside a batch or a gap.
+  log.environment.lowerCleanerOffset(log.name, logEndOffset, 'now');
 }
 
 /**

@@ -171,12 +171,6 @@ export class LogCleaner {
     if (this.#checkpoints.delete(name)) this.#writeCheckpoints();
   }
 
-  logTruncated(name: string, logEndOffset: Offset): void {
-    if ((this.#checkpoints.get(name) ?? 0) <= logEndOffset) return;
-    this.#checkpoints.set(name, logEndOffset);
-    this.#writeCheckpoints();
-  }
-
   checkpointOf(name: string): Offset | null {
     return this.#checkpoints.get(name) ?? null;
   }

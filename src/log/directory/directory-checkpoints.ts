@@ -137,6 +137,13 @@ export class DirectoryCheckpoints {
     this.writeCleanerOffsets();
   }
 
+  /** Implements `LogEnvironment.lowerCleanerOffset`. */
+  lowerCleanerOffset(name: string, offset: Offset, mode?: RenameMode): void {
+    if ((this.cleanerOffsets.get(name) ?? 0) <= offset) return;
+    this.#cleanerOffsets.writeNow(new Map(this.cleanerOffsets).set(name, offset), mode);
+    this.cleanerOffsets.set(name, offset);
+  }
+
   /** Writes `cleaner-offset-checkpoint` synchronously. Throws if that fails. */
   writeCleanerOffsets(): void {
     this.#cleanerOffsets.writeNow(new Map(this.cleanerOffsets));

@@ -160,7 +160,7 @@ export class LogDirectory {
         this.#checkpoints.later(Math.min(LOG_START_CHECKPOINT_DELAY_MS, logStartOffsetCheckpointIntervalMs));
       },
       saveLogStartOffsets: () => this.#checkpoints.save(),
-      logTruncated: (log, logEndOffset) => this.#cleaner?.logTruncated(log, logEndOffset),
+      lowerCleanerOffset: (...args) => this.#checkpoints.lowerCleanerOffset(...args),
       checkpointNow: (mode) => this.#checkpoints.write(mode),
     };
     this.#loader = new DirectoryLoader(this.#environment, this.#checkpoints, this.#folders);

@@ -89,3 +89,13 @@ test('one write drops the offsets of all deleted logs, and keeps the others', as
   expect(rename.mock.calls.filter(([, to]) => to === CHECKPOINT)).toHaveLength(1);
   expect(String(disk.readFile(CHECKPOINT))).toBe('0\n1\nt 0 2\n');
 });
+
+test.each(['truncateTo', 'truncateFullyAndStartAt'])('%s waits for the held checkpoint', async (truncate) => {
+  const disk = followWindowsRules(new SimulatedDisk());
+  const { log } = await compacted(disk);
+  const holder = hold(disk, /cleaner-offset-checkpoint$/);
+  for (const _attempt of [1, 2]) await expect(log[truncate](0)).rejects.toSatisfy(isPostponed);
+  holder.release();
+  await log[truncate](0);
+  await expectKeyToStayDeleted(disk, log);
+});
