@@ -8,9 +8,10 @@ import type { RenameMode } from './file-system.ts';
 const RENAME_RETRY_MS = 10;
 /** Work that can be postponed waits too, because a scanner would open the new file of each later attempt again. */
 const WAITS_MS: Readonly<Record<RenameMode, number>> = { now: 1000, brief: 50, later: 50 };
-/** Each failed target adds this time to the backoff, so lasting holds block at most 5 % of the time. */
+/** Each failed target adds this time to the backoff, so lasting holds block about 5 % of the time. */
 const BACKOFF_PER_TARGET_MS = 1000;
-const FAILED_TARGETS_MAX = 1000;
+/** A target that is never renamed again must not lengthen the backoff of the others forever. */
+const MEMORY_MS = 300_000;
 
 function block(durationMs: number): void {
   Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, durationMs);
@@ -44,7 +45,8 @@ export class HeldRenames {
         const { code = '' } = error as NodeJS.ErrnoException;
         if (!mayWait || !['EPERM', 'EACCES', 'EBUSY'].includes(code)) throw error;
         if (waitedMs >= WAITS_MS[mode]) {
-          if (this.#failed.size >= FAILED_TARGETS_MAX) this.#failed.clear();
+          for (const [other, waitedAtMs] of this.#failed)
+            if (nowMs - waitedAtMs > MEMORY_MS) this.#failed.delete(other);
           this.#failed.set(target, nowMs);
           throw error;
         }

@@ -357,7 +357,10 @@ export class Supervisor {
   }
 
   async #restart(member: Member): Promise<void> {
-    const refusal = await lastingRefusal(() => this.#restartRefusal(), this.#options.timer);
+    const { logger, timer } = this.#options;
+    if (this.#restartRefusal() !== null)
+      logger.warn('too few controllers have their data; waiting for one to rejoin the quorum', { node: member.nodeId });
+    const refusal = await lastingRefusal(() => this.#restartRefusal(), timer);
     if (refusal !== null) await this.#fail(refusal.message);
     else if (!this.#isStopping) this.#spawn(member);
   }
