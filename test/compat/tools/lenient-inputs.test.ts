@@ -64,6 +64,7 @@ const ACCEPTED = [
   ['kafka-get-offsets --topic t --partitions 0,1,'],
   [`${QUOTA}=1e3`],
   [DELETE, offsets('0')],
+  [DELETE, `${offsets('0')}\n  EOF\n${offsets('1.0')}`],
   [LIST, 'request.timeout.ms=+5000 \ndefault.api.timeout.ms=20000\nlinger.ms=soon'],
   [`${CONSUME} --timeout-ms 9999999999 --command-property enable.auto.commit=FALSE`],
   [`${PRODUCE} --max-block-ms 9999999999 --socket-buffer-size -1 --command-property delivery.timeout.ms=2500`],

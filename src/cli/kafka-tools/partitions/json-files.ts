@@ -1,10 +1,12 @@
 /** Reads the JSON files that name topics, partitions, and their replicas or offsets. */
 
 import * as v from 'valibot';
-import { errorMessage } from '../../../base/error-text.ts';
+import { shortened } from '../../../base/phrases.ts';
+import { runToCompletion } from '../../../base/steps.ts';
 import { decodeText, decodeTextFile } from '../../../base/text-file.ts';
 import type { PartitionOffset } from '../../../toolkit/client/admin/committed-offsets.ts';
 import { partitionName } from '../../../toolkit/client/admin/phrases.ts';
+import { JsonLimitError, JsonReader, JsonSyntaxError } from '../../../toolkit/json/json-reader.ts';
 import { readInputFile, tolerateEncoding } from '../input-file.ts';
 import { ToolError } from '../tool-error.ts';
 import type { ToolOptions } from '../tool-options.ts';
@@ -17,13 +19,17 @@ export interface Assignment extends Partition {
 }
 
 const FILE_BYTES_MAX = 64 * 1024 * 1024;
+const JSON_LIMITS = { depthMax: 1000, valuesMax: 2_000_000 };
+/** The protocol cannot carry a longer string. */
+const NAME_BYTES_MAX = 32_767;
 /** Kafka does not take `1.0` or `1e3` for an integer. */
 const FLOATING_INTEGER = /"(?:(?:version|partition|offset)"\s*:\s*-?\d+|replicas"\s*:\s*\[[\s\d,-]*)[.eE]/;
 
+const name = () => v.pipe(v.string(), v.maxBytes(NAME_BYTES_MAX, `A name has at most ${NAME_BYTES_MAX} bytes.`));
 const int32 = () => v.pipe(v.number(), v.integer(), v.minValue(-(2 ** 31)), v.maxValue(2 ** 31 - 1));
 
 export function readTopics(options: ToolOptions, path: string): string[] {
-  const topics = v.optional(v.array(v.object({ topic: v.string() })), []);
+  const topics = v.optional(v.array(v.object({ topic: name() })), []);
   const names = read(options, path, { version: v.optional(v.literal(1)), topics }).topics.map(({ topic }) => topic);
   refuseRepeats(names, path);
   return names;
@@ -31,7 +37,7 @@ export function readTopics(options: ToolOptions, path: string): string[] {
 
 export function readPartitions(options: ToolOptions, path: string): Partition[] {
   const { partitions } = read(options, path, {
-    partitions: v.array(v.object({ topic: v.string(), partition: int32() })),
+    partitions: v.array(v.object({ topic: name(), partition: int32() })),
   });
   refuseRepeats(partitions.map(partitionName), path);
   return partitions;
@@ -45,7 +51,7 @@ export function readOffsets(options: ToolOptions, path: string): PartitionOffset
     v.toMinValue(-Number.MAX_SAFE_INTEGER),
     v.toMaxValue(Number.MAX_SAFE_INTEGER),
   );
-  const entry = v.object({ topic: v.string(), partition: int32(), offset });
+  const entry = v.object({ topic: name(), partition: int32(), offset });
   const { partitions } = read(options, path, { version: v.optional(v.literal(1)), partitions: v.array(entry) });
   refuseRepeats(partitions.map(partitionName), path);
   return partitions;
@@ -53,10 +59,10 @@ export function readOffsets(options: ToolOptions, path: string): PartitionOffset
 
 export function readAssignments(options: ToolOptions, path: string): Assignment[] {
   const entry = v.object({
-    topic: v.string(),
+    topic: name(),
     partition: int32(),
     replicas: v.array(int32()),
-    log_dirs: v.optional(v.array(v.string())),
+    log_dirs: v.optional(v.array(name())),
   });
   const { partitions } = read(options, path, {
     version: v.optional(v.literal(1)),
@@ -82,20 +88,29 @@ function read<Entries extends v.ObjectEntries>(
   entries: Entries,
 ): v.InferOutput<v.ObjectSchema<Entries, undefined>> {
   const bytes = readInputFile(path, FILE_BYTES_MAX);
-  const text = decodeTextFile(bytes) ?? decodeText(bytes);
-  let json: unknown;
-  try {
-    json = JSON.parse(text);
-  } catch (error) {
-    throw new ToolError(`${path} is not valid JSON: ${errorMessage(error)}`);
-  }
-  const result = v.safeParse(v.object(entries), json, { abortEarly: true });
+  const text = firstValue(options, path, Buffer.from(decodeTextFile(bytes) ?? decodeText(bytes)));
+  const result = v.safeParse(v.object(entries), JSON.parse(text), { abortEarly: true });
   if (!result.success)
     throw new ToolError(
-      `${path}, at ${v.getDotPath(result.issues[0]) ?? 'the top level'}: ${result.issues[0].message}`,
+      `${path}, at ${v.getDotPath(result.issues[0]) ?? 'the top level'}: ${shortened(result.issues[0].message)}`,
     );
   tolerateEncoding(options, path, bytes);
   if (FLOATING_INTEGER.test(text))
     options.tolerate(`the numbers with a point or an exponent in ${path}`, 'Write only digits.');
   return result.output;
+}
+
+/** Kafka's tools ignore whatever follows the first value, such as the indented marker of a here-document. */
+function firstValue(options: ToolOptions, path: string, utf8: Buffer): string {
+  const reader = new JsonReader(utf8, JSON_LIMITS);
+  try {
+    const value = runToCompletion(reader.value());
+    if (reader.peek() >= 0)
+      options.onWarning(`As in Kafka, the text after the first JSON value in ${path} is ignored.`);
+    return decodeText(value);
+  } catch (error) {
+    if (error instanceof JsonSyntaxError) throw new ToolError(`${path} is not valid JSON: ${error.message}.`);
+    if (!(error instanceof JsonLimitError)) throw error;
+    throw new ToolError(`${path} has ${error.message}. Check that it is the right file, or split it.`);
+  }
 }
