@@ -146,15 +146,22 @@ const memberSettingNames: ReadonlySet<string> = new Set([
   'controller.quorum.bootstrap.servers',
 ]);
 
-/** Rejects settings that identify a single node, because the brokers of a cluster cannot share them. */
-export function refuseMemberSettings(names: Iterable<string>, typed = (name: string): string => name): void {
+/** Rejects settings that identify a single node, because a cluster chooses them for its brokers. */
+export function refuseMemberSettings(
+  brokers: number,
+  names: Iterable<string>,
+  typed = (name: string): string => name,
+): void {
   const own = [...names].filter((name) => memberSettingNames.has(name)).map(typed);
   if (own.length === 0) return;
-  throw new ClusterError(
-    `${own.join(', ')} cannot be set for a cluster, because each broker needs a different value. Remove the setting, or ` +
-      'start each broker separately with its own server.properties.',
-    { code: 'OTTLA_INVALID_CONFIG' },
-  );
+  const reason =
+    brokers === 1
+      ? "it chooses its broker's ID, listeners and directories. Remove the setting, or leave out the brokers option " +
+        '(--brokers). To restart a broker without that option, stop it, and start it with the same data directory and ports.'
+      : 'each broker needs a different value. Remove the setting, or start each broker separately with its own server.properties.';
+  throw new ClusterError(`${own.join(', ')} cannot be set for a cluster, because ${reason}`, {
+    code: 'OTTLA_INVALID_CONFIG',
+  });
 }
 
 /** Returns consecutive ports starting at `first`, or all zeros if `first` is 0. */

@@ -117,7 +117,7 @@ export class LocalCluster implements BrokerControl {
   /** Resolves when all brokers accept requests. Rejects with ClusterError, StartError or ConfigError. */
   static async start(options: LocalClusterOptions): Promise<LocalCluster> {
     const { brokers, port, dataDir, settings, topics } = options;
-    refuseMemberSettings(settings.keys());
+    refuseMemberSettings(brokers, settings.keys());
     const firstPorts = { port: port || 'free', registryPort: registrySettings(settings).port } as const;
     const placement = await placeCluster(firstPorts, {
       fileSystem: dataDir === null ? new MemoryFileSystem() : new NodeFileSystem(systemPlatform.clock),

@@ -282,6 +282,9 @@ test('refuses per-broker settings, and an invalid size or port range', async () 
   await expect(start({ ephemeral: true, config: { 'node.id': '7' } })).rejects.toThrow(
     'node.id cannot be set for a cluster, because each broker',
   );
+  await expect(start({ ephemeral: true, brokers: 1, config: { listeners: 'PLAINTEXT://:0' } })).rejects.toThrow(
+    'leave out the brokers option',
+  );
   await expect(start({ ephemeral: true, brokers: 0 })).rejects.toThrow('A cluster has 1 to 1000 brokers, not 0.');
   await expect(start({ ephemeral: true, port: 65_534 })).rejects.toThrow(
     '3 brokers starting at port 65534 would need ports above 65535.',

@@ -61,7 +61,11 @@ export async function startCluster(plan: StartPlan, announce: Announce): Promise
   const { port, host, metricsPort = null, settings: overrides, ephemeral, advertise = null, releaseVersion } = plan;
   const brokers = plan.cluster!.count;
   const variables = givenInEnvironment(process.env);
-  refuseMemberSettings([...variables.keys(), ...overrides.keys()], (name) => variables.get(name)?.typed ?? name);
+  refuseMemberSettings(
+    brokers,
+    [...variables.keys(), ...overrides.keys()],
+    (name) => variables.get(name)?.typed ?? name,
+  );
   const { config, security, sources } = await loadPlanConfig(plan);
   const emulated = emulatedRelease(config);
   const path = resolve(plan.dataDir ?? DEFAULT_DATA_DIR);
