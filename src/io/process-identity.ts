@@ -104,7 +104,7 @@ interface ListedProcess {
   readonly startedMs: number;
 }
 
-/** Looks up a process on systems without /proc. This is slow, but is needed only if a lock file was left behind. */
+/** Looks up a process on systems without /proc. Each call starts a program, and on macOS `stop` calls it at every poll. */
 function listProcess(pid: number): ListedProcess | null {
   if (process.platform !== 'win32')
     return parseListing(outputOf('ps', ['-o', 'state=', '-o', 'lstart=', '-p', String(pid)]));

@@ -48,7 +48,7 @@ export interface RecordSearch {
   readonly isQuick?: boolean;
 }
 
-/** No variable decides where a record goes, because an IDE's terminal or an SSH session has other values. */
+/** Only the fallback depends on a variable, $TMPDIR, because an IDE's terminal or an SSH session has other values. */
 export function systemPlace(): RecordPlace {
   if (pidNamespace() !== null) return { kind: 'proc' };
   // Earlier releases publish in $TMPDIR, and a sandbox may allow nothing else.
