@@ -7,6 +7,7 @@
 import type { Timer, TimerHandle } from '../../base/clock.ts';
 import type { BrokerEvent, EventSink } from '../../base/event-log.ts';
 import { groupName, plain, text, topicName } from '../../base/event-text.ts';
+import { groupedBy } from '../../base/grouped-by.ts';
 import { counted } from '../../base/phrases.ts';
 import type { SliceBudget } from '../../base/steps.ts';
 import { isInternalTopic } from '../../base/topic-name.ts';
@@ -33,6 +34,8 @@ interface Dependencies {
 
 interface Growth {
   readonly firstNewPartition: number;
+  /** The first partition of the latest change. An assignor that has used this one or a later one knows of them all. */
+  readonly firstLatestPartition: number;
   /** The groups that had a gap at the first check. */
   readonly suspects: Set<string>;
   checkCount: number;
@@ -53,10 +56,11 @@ export class UnassignedPartitionWatch {
     // No group is older than the offsets topic. When a broker starts, that topic appears together with all others.
     if (added.some(({ topic }) => topic.name === GROUP_METADATA_TOPIC)) return;
     if (!this.#dependencies.image().topicsByName.has(GROUP_METADATA_TOPIC)) return;
-    for (const { topic, partition } of added) {
-      if (isInternalTopic(topic.name)) continue;
-      const firstNewPartition = Math.min(partition, this.#byTopic.get(topic.name)?.firstNewPartition ?? partition);
-      this.#byTopic.set(topic.name, { firstNewPartition, suspects: new Set(), checkCount: 0 });
+    for (const [name, ofTopic] of groupedBy(added, ({ topic }) => topic.name)) {
+      if (isInternalTopic(name)) continue;
+      const firstLatestPartition = ofTopic.reduce((first, { partition }) => Math.min(first, partition), Infinity);
+      const firstNewPartition = Math.min(firstLatestPartition, this.#byTopic.get(name)?.firstNewPartition ?? Infinity);
+      this.#byTopic.set(name, { firstNewPartition, firstLatestPartition, suspects: new Set(), checkCount: 0 });
     }
     this.#schedule();
   }
@@ -106,7 +110,11 @@ export class UnassignedPartitionWatch {
     if (gaps.size === 0) return;
     for (const { memberAssignment } of members) {
       for (const { topic, partitions } of decodeAssignment(memberAssignment)?.assignedPartitions ?? []) {
-        for (const partition of partitions) gaps.get(topic)?.delete(partition);
+        const gap = gaps.get(topic);
+        if (gap === undefined) continue;
+        const { firstLatestPartition } = this.#byTopic.get(topic)!;
+        for (const partition of partitions) gap.delete(partition);
+        if (partitions.some((partition) => partition >= firstLatestPartition)) gaps.delete(topic);
       }
     }
     for (const [topic, gap] of gaps) {

@@ -5,7 +5,7 @@ import type { Finding } from '../../public/explain.ts';
 import type { BrokerPause } from './broker-causes.ts';
 import type { FullDisk } from './evidence.ts';
 import type { GroupCase } from './group-case.ts';
-import { seconds } from './wording.ts';
+import { duration } from './wording.ts';
 
 /** A fault may be intended, so it is a note. */
 export function fullDisk({ nodeId, freeBytes, isSimulated }: FullDisk): Finding {
@@ -34,7 +34,7 @@ export function brokerPause({ id, nowMs }: GroupCase, { durationMs, endMs, timeo
   return {
     cause: 'broker-paused',
     problem: false,
-    message: `The broker was paused for at least ${seconds(durationMs)} until ${seconds(Math.max(0, nowMs - endMs))} ago, so ${effect}.`,
+    message: `The broker was paused for at least ${duration(durationMs)} until ${duration(Math.max(0, nowMs - endMs))} ago, so ${effect}.`,
     remedy:
       'The consumers need no change, and rejoin by themselves. Sleep, SIGSTOP, a debugger or an overloaded machine causes such a pause.',
   };

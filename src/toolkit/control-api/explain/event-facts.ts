@@ -8,7 +8,7 @@ import type { Finding } from '../../public/explain.ts';
 import { RECENT_MS, topicsIn } from './event-causes.ts';
 import { EVENT_ROLES } from './event-roles.ts';
 import type { GroupCase } from './group-case.ts';
-import { paragraph, seconds } from './wording.ts';
+import { duration, paragraph } from './wording.ts';
 
 const FACTS_MAX = 4;
 
@@ -59,7 +59,7 @@ function factsOf(events: readonly KafkaEvent[], nowMs: number): string {
     const count = all.reduce((sum, each) => sum + each.count, 0);
     const repeats = count > 1 ? `${count} times, last ` : '';
     const text = suggestionOf(latest)?.summary ?? latest.message;
-    return `${text} (logged ${repeats}${seconds(Math.max(0, nowMs - latest.time))} ago)`;
+    return `${text} (logged ${repeats}${duration(Math.max(0, nowMs - latest.time))} ago)`;
   });
   return `Latest events: ${facts.reverse().join('; ')}.`;
 }

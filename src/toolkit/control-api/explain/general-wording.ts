@@ -8,7 +8,7 @@ import type { GroupCase, PartitionCase } from './group-case.ts';
 import type { Repeat } from './reading-causes.ts';
 import { codecClause, codecRemedy, schemaClause } from './reading-wording.ts';
 import type { RebalanceRepeat } from './rebalance-repeats.ts';
-import { paragraph, place, seconds, sentence, unreadClause, withSeek } from './wording.ts';
+import { duration, paragraph, place, sentence, unreadClause, withSeek } from './wording.ts';
 
 const PARTITIONS_MAX = 3;
 const START =
@@ -64,7 +64,7 @@ export function noMembers(
     problem,
     message: sentence(
       backlog > 0 ? `${title} has ${counted(backlog, 'record')} to read, but no members` : `${title} has no members`,
-      departure && `the last one ${ending} ${seconds(nowMs - departure.time)} ago`,
+      departure && `the last one ${ending} ${duration(nowMs - departure.time)} ago`,
       subject.isSuperseded && 'its consumers seem to use another group ID now',
       stop && `it stopped at offset ${stop.nextOffset} of ${stop.name}, although that record was there`,
       stop && missesSchema && schemaClause(stop.nextOffset),
@@ -100,7 +100,7 @@ export function rebalanceRepeat({ title, nowMs }: GroupCase, { partition, offset
   return {
     cause: 'not-committing',
     problem: false,
-    message: `${title} fetched uncommitted records of ${partition.name} again after a rebalance, from offset ${offset} (${seconds(Math.max(0, nowMs - timeMs))} ago).`,
+    message: `${title} fetched uncommitted records of ${partition.name} again after a rebalance, from offset ${offset} (${duration(Math.max(0, nowMs - timeMs))} ago).`,
     remedy:
       'The broker cannot see whether they were processed twice, because most libraries fetch ahead. If they were, commit processed records when partitions are revoked, or make the handler idempotent.',
     ...place(partition, offset),
@@ -215,5 +215,5 @@ function readersClause({ group, members, partitions }: GroupCase): string {
 }
 
 function sinceCommit({ nowMs, progressMs }: GroupCase): string {
-  return seconds(Math.max(0, nowMs - progressMs));
+  return duration(Math.max(0, nowMs - progressMs));
 }

@@ -10,11 +10,11 @@ import type { GroupCase, MissingOffset, MissingPartitions, PartitionCase, Withhe
 import type { Emptiness, Expiry, LateStart, Loss } from './log-causes.ts';
 import {
   ASSIGN_REMEDY,
+  duration,
   paragraph,
   partitionFlags,
   place,
   renameRemedy,
-  seconds,
   sentence,
   settingFor,
   unreadClause,
@@ -181,7 +181,7 @@ export function expiredOffsets({ title, nowMs }: GroupCase, { timeMs, retentionM
   return {
     cause: 'offset-out-of-range',
     problem: false,
-    message: `${title} had ${what} that expired ${seconds(Math.max(0, nowMs - timeMs))} ago, so the first run after that reads everything again or skips to the end, as its auto.offset.reset decides.`,
+    message: `${title} had ${what} that expired ${duration(Math.max(0, nowMs - timeMs))} ago, so the first run after that reads everything again or skips to the end, as its auto.offset.reset decides.`,
     remedy: `If the group is still needed, run it more often, or raise the broker's offsets.retention.minutes, which is ${retentionMinutes}.`,
     ...(topics.length === 1 && { topic: topics[0]! }),
   };

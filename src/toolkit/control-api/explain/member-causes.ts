@@ -38,6 +38,8 @@ export interface Unassigned {
   readonly topic: string;
   /** The number of partitions, or null if the members have left. */
   readonly count: number | null;
+  /** Whether the broker has seen the group miss new partitions. */
+  readonly isLate?: boolean;
   /** Two members that disagree on the topic, if that is the reason. */
   readonly mixed: { readonly subscriber: MemberNote; readonly other: MemberNote } | null;
 }
@@ -82,6 +84,7 @@ export function* unassigned(subject: GroupCase): Iterable<Unassigned> {
         problem: isLate && (byTopic.get(topic) ?? []).some((each) => each.memberId === null && each.lag),
         topic,
         count,
+        isLate,
         mixed: null,
       };
     }

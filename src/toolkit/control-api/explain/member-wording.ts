@@ -5,9 +5,9 @@ import { listed } from '../../client/admin/phrases.ts';
 import type { Finding } from '../../public/explain.ts';
 import { type GroupCase, noteOf } from './group-case.ts';
 import type { Idleness, Overruns, Rebalance, RepeatedRebalances, ShareFailure, Unassigned } from './member-causes.ts';
-import { clientAt, paragraph, place, seconds, settingFor } from './wording.ts';
+import { clientAt, duration, paragraph, place, settingFor } from './wording.ts';
 
-export function unassigned(subject: GroupCase, { problem, topic, count, mixed }: Unassigned): Finding {
+export function unassigned(subject: GroupCase, { problem, topic, count, isLate, mixed }: Unassigned): Finding {
   const what = count === null ? quoted(topic) : `${counted(count, 'partition')} of ${quoted(topic)}`;
   if (mixed !== null) {
     return {
@@ -18,11 +18,15 @@ export function unassigned(subject: GroupCase, { problem, topic, count, mixed }:
       topic,
     };
   }
+  const otherReason = isLate ? '' : 'its assignor leaves them out, or when ';
   return {
     cause: 'partitions-unassigned',
     problem,
-    message: `${subject.title} has not assigned ${what} to any member, as happens when they are created after the members joined.`,
-    remedy: settingFor(subject, 'metadata-age'),
+    message: `${subject.title} has not assigned ${what} to any member, as happens when ${otherReason}they are created after the members joined.`,
+    remedy: paragraph(
+      !isLate && 'If the assignor does that on purpose, nothing is wrong.',
+      settingFor(subject, 'metadata-age'),
+    ),
     topic,
   };
 }
@@ -31,7 +35,7 @@ export function idleMembers(subject: GroupCase, { idle, holders, isCurrent }: Id
   const { title, partitions, nowMs } = subject;
   const holderText = listed(holders, (holder) => {
     const note = noteOf(subject, holder.memberId);
-    return note ? `${clientAt(holder)} (first seen ${seconds(nowMs - note.firstMs)} ago)` : clientAt(holder);
+    return note ? `${clientAt(holder)} (first seen ${duration(nowMs - note.firstMs)} ago)` : clientAt(holder);
   });
   const verb = isCurrent ? 'has' : 'had';
   return {
@@ -45,10 +49,10 @@ export function idleMembers(subject: GroupCase, { idle, holders, isCurrent }: Id
 
 export function rebalancing({ title, group, nowMs }: GroupCase, rebalance: Rebalance): Finding {
   const { ageMs, disconnected, awaited, haveAllJoined } = rebalance;
-  const state = ageMs === null ? 'is rebalancing' : `has been rebalancing for ${seconds(ageMs)}`;
+  const state = ageMs === null ? 'is rebalancing' : `has been rebalancing for ${duration(ageMs)}`;
   const gone = disconnected.length > 0 ? `, and ${listed(disconnected, clientAt)} disconnected without leaving` : '';
   if (awaited.length > 0) {
-    const ago = (timeMs: number): string => `${seconds(Math.max(0, nowMs - timeMs))} ago`;
+    const ago = (timeMs: number): string => `${duration(Math.max(0, nowMs - timeMs))} ago`;
     const names = listed(
       awaited,
       ({ client, firstMs, lastMs }) =>
@@ -87,7 +91,7 @@ export function repeatedRebalances(
   return {
     cause: 'rebalancing',
     problem: false,
-    message: `${title} keeps rebalancing (${counted(count, 'time')} in ${seconds(durationMs)}), because ${clientAt(note.client)} ${RETURNS[way]}.`,
+    message: `${title} keeps rebalancing (${counted(count, 'time')} in ${duration(durationMs)}), because ${clientAt(note.client)} ${RETURNS[way]}.`,
     remedy:
       'Unless that is intended, create the consumer and subscribe once, outside the poll loop. If it does that already, look for an error in its log.',
   };

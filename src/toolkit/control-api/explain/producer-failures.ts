@@ -11,7 +11,7 @@ import { kindsFor } from './event-roles.ts';
 import type { GroupCase, Inquiry } from './group-case.ts';
 import { type Write, writesOf } from './later-successes.ts';
 import { eachTopicFirst } from './topic-scope.ts';
-import { paragraph, seconds } from './wording.ts';
+import { duration, paragraph } from './wording.ts';
 
 /** A failure that has not recurred for this long is over. */
 const ONGOING_MS = 60_000;
@@ -84,7 +84,7 @@ export async function producerFailures(inquiry: Inquiry): Promise<ProducerFailur
       problem: !hasRecovered && ageMs < ONGOING_MS && isCertain(all),
       message: paragraph(
         general.message,
-        `This last happened ${seconds(ageMs)} ago.`,
+        `This last happened ${duration(ageMs)} ago.`,
         hasRecovered && 'A client with that ID has written since.',
       ),
     };

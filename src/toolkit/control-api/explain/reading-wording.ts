@@ -6,7 +6,7 @@ import type { Finding } from '../../public/explain.ts';
 import type { OptionalCodec } from '../advice/remedies.ts';
 import type { BlockingTransaction, GroupCase, PartitionCase } from './group-case.ts';
 import type { MissingCommit, Silence, SkipOffer, Stuck } from './reading-causes.ts';
-import { clientAt, paragraph, partitionFlags, place, seconds, sentence, settingFor, withSeek } from './wording.ts';
+import { clientAt, duration, paragraph, partitionFlags, place, sentence, settingFor, withSeek } from './wording.ts';
 
 const CATCH = 'Catch the error in the handler or deserializer, or send the record to a dead-letter topic.';
 const PLUS_ONE = "A commit must name the record's offset plus one.";
@@ -105,7 +105,7 @@ export function pendingOffset(
   return {
     cause: 'open-transaction',
     problem: false,
-    message: `${title} cannot start to read ${partition.name}, because an open transaction holds its offset; it has waited for ${seconds(waitedMs)}.`,
+    message: `${title} cannot start to read ${partition.name}, because an open transaction holds its offset; it has waited for ${duration(waitedMs)}.`,
     ...remedyWith(advice, 'To find it, run', ['transactions']),
     ...place(partition, partition.nextOffset),
   };
@@ -119,7 +119,7 @@ export function openTransaction(
   const { problem, name, offset, transactionalId: id, ageMs, hasDisconnected } = facts;
   const which = id === null ? 'a transaction' : `the transaction of ${quoted(id)}`;
   const state = paragraph(
-    ageMs === null ? 'is open' : `has been open for ${seconds(ageMs)}`,
+    ageMs === null ? 'is open' : `has been open for ${duration(ageMs)}`,
     hasDisconnected && 'and whose producer has disconnected',
   );
   return {
@@ -141,7 +141,7 @@ function transactionRemedy(partition: PartitionCase, facts: BlockingTransaction)
       command,
     );
   }
-  const timeout = paragraph('its timeout', timeoutMs !== null && `of ${seconds(timeoutMs)}`);
+  const timeout = paragraph('its timeout', timeoutMs !== null && `of ${duration(timeoutMs)}`);
   if (!hasDisconnected) {
     return {
       remedy: `This is normal if the producer commits at intervals, as a sink does at checkpoints. If the transaction stays open until ${timeout}, make the producer commit or abort it.`,
@@ -161,7 +161,7 @@ export function notFetching(subject: GroupCase, partition: PartitionCase, facts:
   const { problem, note, silentMs, isStuck, skip } = facts;
   const { reason, remedy } = silenceOf(facts);
   const message = sentence(
-    `${subject.title} has ${counted(lag ?? 0, 'record')} left in ${name}, but ${clientAt(note.client)} held it for ${seconds(silentMs)} without fetching, ${reason}`,
+    `${subject.title} has ${counted(lag ?? 0, 'record')} left in ${name}, but ${clientAt(note.client)} held it for ${duration(silentMs)} without fetching, ${reason}`,
     facts.missesSchema && schemaClause(nextOffset),
   );
   const finding = { problem, message, ...place(partition, nextOffset) };

@@ -29,8 +29,11 @@ export function unreadClause(unread: readonly TopicPartition[]): string {
   return `other partitions have records: ${listed(unread, partitionName)}`;
 }
 
-export function seconds(durationMs: number): string {
-  return `${Math.round(durationMs / 1000)} s`;
+export function duration(durationMs: number): string {
+  const seconds = Math.round(durationMs / 1000);
+  if (seconds < 120) return `${seconds} s`;
+  const minutes = Math.round(seconds / 60);
+  return minutes < 120 ? `${minutes} min` : `${Math.round(minutes / 60)} h`;
 }
 
 export function clientAt({ clientId, host }: { readonly clientId: string; readonly host: string }): string {

@@ -1,5 +1,5 @@
 /** The events that explain why a consumer waits. */
-import { Kafka, logLevel } from 'kafkajs';
+import { AssignerProtocol, Kafka, logLevel, PartitionAssigners } from 'kafkajs';
 import { expect, onTestFinished, test } from 'vitest';
 import { startTestkit } from '../../../support/clusters/front-ends.ts';
 import { until } from '../../../support/until.ts';
@@ -27,6 +27,30 @@ test('added partitions are reported only for the group that has not assigned the
   expect(await events()).toMatchObject([
     { group: 'stale', topic: 'a', details: { cause: 'partitions-added', partitionCount: 2 } },
   ]);
+});
+
+test('a partition that an assignor leaves out is not late', async () => {
+  const kafka = await start();
+  const client = new Kafka({ brokers: [kafka.bootstrapServers], logLevel: logLevel.NOTHING });
+  const join = async (groupId, topic) => {
+    const memberAssignment = AssignerProtocol.MemberAssignment.encode({ version: 0, assignment: { [topic]: [0] } });
+    const assign = async ({ members }) => members.map(({ memberId }) => ({ memberId, memberAssignment }));
+    const partitionAssigners = [(context) => ({ ...PartitionAssigners.roundRobin(context), assign })];
+    const consumer = client.consumer({ groupId, partitionAssigners, maxWaitTimeInMs: 100 });
+    onTestFinished(() => consumer.disconnect());
+    await consumer.subscribe({ topic, fromBeginning: true });
+    await consumer.run({ eachMessage: async () => {} });
+  };
+  await join('stale', 'a');
+  await kafka.createTopic('new', { partitions: 2 });
+  await join('custom', 'new');
+  await kafka.produce('new', [{ partition: 1, value: 'v' }]);
+  // The event about the other group shows that both checks have run.
+  await kafka.addPartitions('a', { total: 2 });
+  const events = () => kafka.events({ kind: 'partitions-unassigned' });
+  await until(async () => (await events()).length);
+  expect(await events()).toMatchObject([{ group: 'stale' }]);
+  expect((await kafka.explain({ group: 'custom' })).text).toMatch(/^Note: .* its assignor leaves them out/);
 });
 
 test('a consumer behind an open transaction is reported only if the producer has disconnected', async () => {
