@@ -14,6 +14,7 @@ import { rejectionObservers } from '../apis/events/rejection-events.ts';
 import { withObservers } from '../apis/events/response-observer.ts';
 import { StaleFetchWatch } from '../apis/events/stale-fetch-watch.ts';
 import { metadataObserver, topicObservers } from '../apis/events/topic-events.ts';
+import { AutoCreatedTopics } from '../apis/evidence/auto-created-topics.ts';
 import { ConnectionLibraries } from '../apis/evidence/connection-libraries.ts';
 import { FetchNotes } from '../apis/evidence/fetch-notes.ts';
 import { GroupNotes } from '../apis/evidence/group-notes.ts';
@@ -141,8 +142,9 @@ export function newBrokerApis(options: BrokerApisOptions, parts: ServingParts): 
   habits.image = image;
   const usesZooKeeper = config.emulated?.usesZooKeeper === true;
   const libraries = new ConnectionLibraries();
+  const autoCreated = options.lasting(AutoCreatedTopics);
   const sparedClients = config.hasShortcuts
-    ? new SparedClients({ habits, libraries, usesZooKeeper, logger: logger.child('apis') })
+    ? new SparedClients({ habits, autoCreated, libraries, usesZooKeeper, logger: logger.child('apis') })
     : undefined;
   const fetchNotes = options.lasting(FetchNotes);
   fetchNotes.image = image;

@@ -28,6 +28,7 @@ export type ReplicaLog = Pick<
   | 'logStartOffset'
   | 'logEndOffset'
   | 'writtenEndOffset'
+  | 'segmentTimes'
   | 'isLagging'
   | 'latestEpoch'
   | 'validate'

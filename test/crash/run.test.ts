@@ -52,6 +52,19 @@ test.each([0, 3])('findings are shown only after a failure (exit code %i)', asyn
   expect(await project().ottla('--topic t --', node, '-e', script)).toEqual({ exitCode, stdout: '', stderr });
 });
 
+test.each([0, 3])('a shortcut is named only after a failure (exit code %i)', async (exitCode) => {
+  const script = `const { Kafka } = ${load('node_modules/kafkajs')};
+    const consumer = new Kafka({ brokers: [process.env.KAFKA_BROKERS] }).consumer({ groupId: 'g' });
+    consumer.subscribe({ topic: 'missing' }).then(() => process.exit(${exitCode}));`;
+  const stderr = exitCode === 0 ? '' : expect.stringMatching(/Topic "missing" .*OTTLA_SHORTCUTS=minimal\.\n$/);
+  expect(await project().ottla('--', node, '-e', script)).toEqual({ exitCode, stdout: '', stderr });
+});
+
+test("the warning names the project file's port", async () => {
+  const { stderr } = await project({ 'ottla.yaml': 'port: 29092' }).ottla('--', node, '-e', '0');
+  expect(stderr).toMatch(/did not use port 29092.*--port 29092/);
+});
+
 test.each([
   ['--', 2, 'name the command'],
   ['--data-dir x -- node', 2, 'is temporary'],

@@ -5,6 +5,7 @@ import (
 	"net/http/httptest"
 	"strings"
 	"testing"
+	"time"
 )
 
 func TestExplainReturnsTheFindingsOfAGroup(t *testing.T) {
@@ -38,8 +39,26 @@ func TestAFailedTestLogsFindingsOnlyIfTheyAreAvailable(t *testing.T) {
 	}
 	t.Parallel()
 	output, _ := asChild(t).CombinedOutput()
-	contains(t, string(output), `Problem: Group "crm"`, "The test has ended.")
+	contains(t, string(output), `Problem: Group "crm"`, "did not finish within 5 s", "The test has ended.")
 	equal(t, strings.Count(string(output), "Ottla's findings:"), 1)
+}
+
+func TestAFailedTestWithoutAResetLogsOnlyItsOwnEvents(t *testing.T) {
+	if isChild() {
+		broker := must(Launch(ctx))
+		defer broker.Stop()
+		t.Run("passes", func(t *testing.T) { broker.For(t).Produce("other-topic", NewRecord{Value: 1}) })
+		time.Sleep(2 * time.Millisecond) // Events are timed in milliseconds.
+		t.Run("fails", func(t *testing.T) {
+			broker.For(t).Produce("own-topic", NewRecord{Value: 1})
+			t.Fail()
+		})
+		return
+	}
+	t.Parallel()
+	output, _ := asChild(t).CombinedOutput()
+	contains(t, string(output), "own-topic")
+	equal(t, strings.Contains(string(output), "other-topic"), false)
 }
 
 func TestAFailedTestLogsTheRelevantFindingsOrThoseOfAnOlderBroker(t *testing.T) {

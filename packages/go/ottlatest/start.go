@@ -25,7 +25,7 @@ func Start(t testing.TB, options ...Option) *Kafka {
 	}
 	t.Cleanup(func() {
 		t.Helper()
-		broker.reportFailure(t)
+		broker.reportFailure(t, time.Time{})
 		if err := broker.Stop(); err != nil {
 			t.Error(err)
 		}
@@ -50,7 +50,7 @@ func (b *Broker) UseWith(t testing.TB, options ResetOptions) *Kafka {
 		t.Fatalf("The broker is in use by %s, whose records a reset would delete. In parallel tests, call ottlatest.Start, or Broker.For with separate topics.", other)
 	}
 	t.Cleanup(func() { b.release(t.Name()) })
-	kafka := b.For(t)
+	kafka := b.bind(t, time.Time{})
 	// After Connect, the brokers may not form a local cluster, and then no test can have disrupted them.
 	var refusal *Error
 	if err := b.Recover(context.Background()); !errors.As(err, &refusal) || refusal.Code != CodeNotEnabled {
@@ -60,12 +60,18 @@ func (b *Broker) UseWith(t testing.TB, options ResetOptions) *Kafka {
 	return kafka
 }
 
-// For binds the broker to a test or a subtest, without a reset. If the test fails, the broker's events and findings are logged.
+// For binds the broker to a test or a subtest, without a reset. If the test fails, the broker's findings and its events since
+// this call are logged.
 func (b *Broker) For(t testing.TB) *Kafka {
+	t.Helper()
+	return b.bind(t, time.Now())
+}
+
+func (b *Broker) bind(t testing.TB, since time.Time) *Kafka {
 	t.Helper()
 	t.Cleanup(func() {
 		t.Helper()
-		b.reportFailure(t)
+		b.reportFailure(t, since)
 	})
 	return &Kafka{t, b}
 }
@@ -89,12 +95,12 @@ func (b *Broker) release(test string) {
 	b.users = slices.DeleteFunc(b.users, func(user string) bool { return user == test })
 }
 
-func (b *Broker) reportFailure(t testing.TB) {
+func (b *Broker) reportFailure(t testing.TB, since time.Time) {
 	t.Helper()
 	if !t.Failed() {
 		return
 	}
-	b.logEvents(t)
+	b.logEvents(t, since)
 	b.logFindings(t)
 }
 
@@ -111,14 +117,16 @@ func (b *Broker) logFindings(t testing.TB) {
 	}
 	if err == nil && explanation.Text != "" {
 		t.Logf("Ottla's findings:\n%s", explanation.Text)
+	} else if err != nil && ctx.Err() != nil {
+		t.Logf("Ottla's search for a cause did not finish within %.0f s. The machine may be overloaded, or a broker may not respond.", explainTimeout.Seconds())
 	}
 }
 
-func (b *Broker) logEvents(t testing.TB) {
+func (b *Broker) logEvents(t testing.TB, since time.Time) {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(context.Background(), 30*time.Second)
 	defer cancel()
-	page, err := b.Events(ctx, EventFilter{Limit: loggedEventsMax})
+	page, err := b.Events(ctx, EventFilter{Since: since, Limit: loggedEventsMax})
 	switch {
 	case err != nil:
 		t.Logf("Ottla's events are not available: %v", err)

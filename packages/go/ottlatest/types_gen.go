@@ -107,6 +107,20 @@ type TopicStatistics struct {
 	UnderReplicated int `json:"underReplicated"`
 	// Leaderless is the number of partitions without a leader.
 	Leaderless int `json:"leaderless"`
+	// LastWriteTime says when it was last written to. It is absent if no reachable leader has records.
+	LastWriteTime time.Time `json:"-"`
+}
+
+// UnmarshalJSON reads the form of the HTTP API.
+func (v *TopicStatistics) UnmarshalJSON(data []byte) error {
+	type fields TopicStatistics
+	decoded := struct {
+		*fields
+		LastWriteTime *int64 `json:"lastWriteTime"`
+	}{fields: (*fields)(v)}
+	err := json.Unmarshal(data, &decoded)
+	v.LastWriteTime = timeOrZero(decoded.LastWriteTime)
+	return err
 }
 
 // TrimOptions selects the records to delete.
@@ -1213,6 +1227,9 @@ type Explanation struct {
 	Text string `json:"text"`
 	// EndedGroups is the examined groups whose consumers have all left. It is absent if there are none.
 	EndedGroups []string `json:"endedGroups"`
+	// EmptyAutoCreatedTopics is the empty topics that a Metadata request auto-created with shortcuts on. It needs relevant
+	// and no group, and is absent if there are none.
+	EmptyAutoCreatedTopics []string `json:"emptyAutoCreatedTopics"`
 }
 
 // ExplainOptions holds the options of [Broker.ExplainWith].
@@ -1313,6 +1330,9 @@ type Overview struct {
 	Omitted  FlowOmissions `json:"omitted"`
 	// Notes is the findings that are not problems, but may say why a group is behind. It is absent if there are none.
 	Notes []Finding `json:"notes"`
+	// FoldedGroups is the ended groups of which the report of a failure would quote no finding. It is absent if there are
+	// none.
+	FoldedGroups []string `json:"foldedGroups"`
 }
 
 // UnmarshalJSON reads the form of the HTTP API.

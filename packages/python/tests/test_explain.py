@@ -1,5 +1,10 @@
 """Tests explain(), and its findings in the report of a failed test."""
 
+import os
+import sysconfig
+
+from ottla import Broker
+
 
 def test_explain_returns_the_findings_of_a_group(ottla):
     ottla.produce("orders", [{"value": "early"}])
@@ -39,6 +44,7 @@ def test_a_failure_shows_findings_only_if_they_are_available(pytester):
     result.assert_outcomes(failed=4)
     result.stdout.fnmatch_lines(["*- Ottla findings -*", 'Note: Group "crm" started at the end of "orders"*'])
     assert result.stdout.str().count("Ottla findings") == 1
+    assert result.stdout.str().count("did not finish within 5 s") == 1
 
 
 def test_a_failure_leaves_out_the_many_groups_that_got_everything(pytester):
@@ -53,3 +59,28 @@ def test_a_failure_leaves_out_the_many_groups_that_got_everything(pytester):
     result = pytester.runpytest_subprocess("-p", "no:asyncio")
     result.stdout.fnmatch_lines(['Problem: Group "crm"*'])
     result.stdout.no_fnmatch_line("*committed everything*")
+
+
+def test_a_failure_without_a_reset_shows_only_its_own_events(pytester):
+    pytester.makepyfile("""
+        import time
+
+        def test_passes(ottla_session):
+            ottla_session.create_topic("earlier")
+            time.sleep(0.05)  # The clocks of two processes differ in their resolution.
+
+        def test_fails(ottla_session):
+            time.sleep(0.05)
+            ottla_session.create_topic("own")
+            assert False
+    """)
+    output = pytester.runpytest_subprocess("-p", "no:asyncio").stdout.str()
+    assert "topic own" in output
+    assert "topic earlier" not in output
+
+
+def test_a_suggested_command_uses_the_script_on_the_path(monkeypatch):
+    monkeypatch.setenv("PATH", sysconfig.get_path("scripts"), prepend=os.pathsep)
+    monkeypatch.delenv("UV", raising=False)
+    with Broker.start() as broker:
+        assert broker.info().cli_program == "ottla"

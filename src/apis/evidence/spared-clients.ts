@@ -11,6 +11,7 @@ import { joinGroupRequest, joinGroupResponse } from '../../wire/schema/join-grou
 import { observerOf, type ResponseObserver } from '../events/response-observer.ts';
 import type { RequestContext } from '../handler.ts';
 import type { ClientHabits, Habit } from '../shared/client-habits.ts';
+import type { AutoCreatedTopics } from './auto-created-topics.ts';
 import type { ConnectionLibraries } from './connection-libraries.ts';
 
 /** The `kind` of the advice, and the `advice` field of the warning. */
@@ -27,6 +28,7 @@ const CALLS = {
 
 export interface SparedClientsOptions {
   readonly habits: ClientHabits;
+  readonly autoCreated: AutoCreatedTopics;
   readonly libraries: ConnectionLibraries;
   /** Whether the emulated release does. */
   readonly usesZooKeeper: boolean;
@@ -44,7 +46,12 @@ export class SparedClients {
 
   /** Notes that a Metadata request has waited for the creation of these topics. */
   waitedFor(topics: readonly string[], context: RequestContext): void {
-    const { habits, libraries, usesZooKeeper } = this.#options;
+    const { habits, autoCreated, libraries, usesZooKeeper } = this.#options;
+    for (const name of topics) {
+      const topic = habits.image().topicsByName.get(name);
+      if (topic !== undefined && !isInternalTopic(name)) autoCreated.add(topic);
+    }
+
     const library = libraries.libraryOf(context);
     // The consumers do retry the error of a Kafka with ZooKeeper.
     if (library === null || (library !== 'kafka-go-writer' && usesZooKeeper)) return;

@@ -6,7 +6,7 @@ import { OttlaError } from '../../base/ottla-error.ts';
 import { printable } from '../../base/printable.ts';
 import { systemTimer } from '../../base/system.ts';
 import { ALL_PERMISSIONS } from '../../security/authorization/permissions.ts';
-import { findingLines } from '../../toolkit/client/admin/failure-findings.ts';
+import { type Explainer, findingLines } from '../../toolkit/client/admin/failure-findings.ts';
 import { isProblem } from '../../toolkit/control-api/events/severity.ts';
 import { injectedErrors } from '../../toolkit/control-api/explain/injected-errors.ts';
 import type { Backend } from '../../toolkit/public/operations.ts';
@@ -22,7 +22,7 @@ import { exitAfterSignal, exitCodeOfSignal } from './signal-exit.ts';
 import { printShortcutMode, startTemporaryBroker } from './temporary-broker.ts';
 
 const PROBLEMS_MAX = 20;
-const UNUSED_WARNING = `warning: no client connected to this broker, so the command may have used another one, such as localhost:9092.
+const UNUSED_ADVICE = `\
   - If a tool drops KAFKA_* and OTTLA_* variables, pass them on: passThroughEnv in Turborepo, pass_env in tox.
   - If a tool replaces them from a .env file, as env-cmd does, put "ottla run" after that tool.
   - If the application reads another variable, add --env NAME. If its address is fixed, add --port.`;
@@ -36,7 +36,7 @@ export async function runWithBroker(command: RunCommand): Promise<never> {
       if (!isRunning) exitAfterSignal(signal);
     });
   const isUnused = watchForClients();
-  const { managed, backend, environment, warnOfSparedClients } = await startTemporaryBroker(
+  const { managed, backend, environment, ignoredPort, warnOfSparedClients } = await startTemporaryBroker(
     command.start,
     command,
   ).catch(async (error: unknown) => {
@@ -63,13 +63,20 @@ export async function runWithBroker(command: RunCommand): Promise<never> {
     // A person who stops the command knows why its consumers have gone.
     if (received === undefined && !isUnused()) {
       await reportInjectedErrors(managed).catch(() => undefined);
-      await reportFindings(backend, [...(reported ?? []), 'injected-error', 'initial-rebalance-delay']);
+      await reportFindings(backend, reported ?? []);
     }
   }
-  if (isUnused()) report(UNUSED_WARNING);
+  if (isUnused()) report(unusedWarning(ignoredPort));
   else await warnOfSparedClients();
   if (received !== undefined && code === exitCodeOfSignal(received)) exitAfterSignal(received);
   process.exit(code);
+}
+
+function unusedWarning(ignoredPort: number | undefined): string {
+  const start = 'warning: no client connected to this broker, so the command may have used another one';
+  if (ignoredPort === undefined) return `${start}, such as localhost:9092.\n${UNUSED_ADVICE}`;
+  const port = `"ottla run" did not use port ${ignoredPort} of the project file. If the tests connect to it, add --port ${ignoredPort}.`;
+  return `${start}.\n  - ${port}\n${UNUSED_ADVICE}`;
 }
 
 /** Returns the kinds of the events that it has listed. */
@@ -98,7 +105,10 @@ async function reportInjectedErrors({ links }: Managed): Promise<void> {
 }
 
 async function reportFindings(backend: Backend, reported: readonly string[]): Promise<void> {
-  const lines = await findingLines({ timer: systemTimer, explain: (...args) => backend('explain', ...args) }, reported);
+  // `relevant` adds the guess about a shortcut, which would distract from a problem that is already listed.
+  const explain: Explainer['explain'] = (_, signal) => backend('explain', { relevant: reported.length === 0 }, signal);
+  const omitted = [...reported, 'injected-error', 'initial-rebalance-delay'];
+  const lines = await findingLines({ timer: systemTimer, explain }, omitted);
   if (lines.length > 0)
     report(['the command failed, and the broker knows this about its consumers:', ...lines].join('\n  '));
 }

@@ -29,6 +29,8 @@ export interface TemporaryBroker {
   readonly backend: Backend;
   /** The whole environment of the command. */
   readonly environment: NodeJS.ProcessEnv;
+  /** The project file's port, if the broker has another. */
+  readonly ignoredPort: number | undefined;
   /** Warns of the calls that fail on Kafka, if that shows only in the notes of several brokers together. */
   readonly warnOfSparedClients: () => Promise<void>;
 }
@@ -74,7 +76,9 @@ export function startTemporaryBroker(
     // The command may have left brokers down or paused, which must not change or delay its result.
     const warnOfSparedClients = (): Promise<void> =>
       Promise.race([warnFromAdvice().catch(() => undefined), sleep(systemTimer, ADVICE_TIMEOUT_MS)]);
-    return { managed, backend, environment, warnOfSparedClients };
+    const filePort = plan.file?.options.port;
+    const ignoredPort = filePort && filePort !== plan.port ? filePort : undefined;
+    return { managed, backend, environment, ignoredPort, warnOfSparedClients };
   });
 }
 

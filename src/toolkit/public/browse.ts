@@ -187,6 +187,8 @@ export interface TopicStatistics extends TopicSummary {
   readonly underReplicated: number;
   /** The number of partitions without a leader. */
   readonly leaderless: number;
+  /** When it was last written to, in milliseconds since the epoch. It is absent if no reachable leader has records. */
+  readonly lastWriteTime?: number;
 }
 
 /** A header of a browsed record. */

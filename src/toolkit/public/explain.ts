@@ -85,4 +85,6 @@ export interface Explanation {
   readonly text: string;
   /** The examined groups whose consumers have all left. It is absent if there are none. */
   readonly endedGroups?: readonly string[];
+  /** The empty topics that a Metadata request auto-created with shortcuts on. It needs `relevant` and no `group`, and is absent if there are none. */
+  readonly emptyAutoCreatedTopics?: readonly string[];
 }

@@ -89,4 +89,6 @@ export interface Overview {
   readonly omitted: FlowOmissions;
   /** The findings that are not problems, but may say why a group is behind. It is absent if there are none. */
   readonly notes?: readonly Finding[];
+  /** The ended groups of which the report of a failure would quote no finding. It is absent if there are none. */
+  readonly foldedGroups?: readonly string[];
 }

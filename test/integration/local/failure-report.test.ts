@@ -5,6 +5,8 @@ import { BrokerPool } from '../../../src/local/fixtures/broker-pool.ts';
 import { failureReport } from '../../../src/local/fixtures/failure-report.ts';
 import { planOf, prepare, startKafka } from '../../../src/local/fixtures/lifecycle.ts';
 import { findingLines } from '../../../src/toolkit/client/admin/failure-findings.ts';
+import { startTestkit } from '../../support/clusters/front-ends.ts';
+import { clientOf } from '../control-api/reset/clients.ts';
 
 const plan = planOf({ topics: [{ name: 'orders', records: [{ value: 'early' }] }] });
 
@@ -30,7 +32,7 @@ test('the report explains a closed consumer until the reset', async () => {
 test.each([
   ['fails', () => Promise.reject(new Error('refused'))],
   ['never ends', () => new Promise<never>(() => undefined)],
-])('an explanation that %s is left out, even under fake timers', async (_, explain) => {
+])('an explanation that %s is left out, even under fake timers', async (outcome, explain) => {
   const kafka = await start();
   await kafka.createTopic('evidence');
   vi.spyOn(kafka, 'explain').mockImplementation(explain);
@@ -38,6 +40,8 @@ test.each([
   const report = await failureReport(kafka).finally(() => vi.useRealTimers());
   expect(report).toContain('evidence');
   expect(report).not.toContain('findings');
+  const lines = await findingLines({ timer: systemTimer, limitMs: 1, explain }, []);
+  for (const text of [report, lines.join()]) expect(text.includes('did not finish')).toBe(outcome === 'never ends');
 });
 
 test.each([false, true])("the report begins with the set-up's deleted topics (lazy set-up: %s)", async (isLazy) => {
@@ -91,4 +95,28 @@ test('the groups of tests that passed without committing share one line in every
   expect(JSON.stringify(findings)).not.toMatch(/poll/);
   expect(await findingLines({ timer: systemTimer, explain: () => kafka.explain() }, [])).toEqual([text]);
   expect(await failureReport(kafka)).toContain(`\nOttla findings:\n  ${text}`);
+});
+
+async function autoCreate(kafka, ...names) {
+  const client = await clientOf(kafka.bootstrapServers.split(',').at(-1));
+  await client.send('Metadata', 9, { topics: names.map((name) => ({ name })), allowAutoTopicCreation: true });
+  for (const topic of names) await kafka.waitFor({ topic });
+}
+
+test.each(['broker', 'processes'])('the report names the auto-created topics that are empty (%s)', async (kind) => {
+  const kafka = await startTestkit(kind, { topics: [{ name: 'declared' }], config: { 'num.partitions': 3 } });
+  await autoCreate(kafka, 'declared', 'empty', 'written', 'recreated', 'deleted');
+  await kafka.produce('written', [{ value: 'a' }]);
+  for (const topic of ['recreated', 'deleted']) await kafka.deleteTopic(topic);
+  await kafka.createTopic('recreated');
+  expect(await failureReport(kafka)).toMatch(/Topic "empty" was auto-created .*OTTLA_SHORTCUTS=minimal\.$/);
+  expect(await kafka.explain()).toEqual({ findings: [], positions: [], text: '' });
+  await kafka.reset({ deleteTopics: false });
+  expect(await failureReport(kafka)).not.toContain('auto-created');
+});
+
+test('a broker without shortcuts names none', async () => {
+  const kafka = await startTestkit('broker', { config: { 'ottla.shortcuts.enable': false } });
+  await autoCreate(kafka, 'empty');
+  expect(await kafka.explain({ relevant: true })).not.toHaveProperty('emptyAutoCreatedTopics');
 });

@@ -4,6 +4,7 @@ import importlib.util
 import os
 import shutil
 import sys
+import sysconfig
 from pathlib import Path
 
 from ._errors import StartError
@@ -16,6 +17,13 @@ def broker_command() -> list[str]:
     if not _MAIN.is_file():
         raise StartError("OTTLA_START_FAILED", f"The installation lacks {_MAIN}. Reinstall the ottla package.")
     return [_node(), str(_MAIN)]
+
+
+def installed_launcher() -> str:
+    """Returns this package's command, as a value of OTTLA_LAUNCHER."""
+    folders = [sysconfig.get_path("scripts"), sysconfig.get_path("scripts", sysconfig.get_preferred_scheme("user"))]
+    scripts = [Path(folder, "ottla.exe" if sys.platform == "win32" else "ottla") for folder in folders]
+    return next((str(script) for script in scripts if os.path.isfile(script)), f"{sys.executable}\n-m\nottla")
 
 
 def broker_environment() -> dict[str, str]:

@@ -12,7 +12,7 @@ from collections.abc import Iterator
 from typing import IO, Any
 
 from ._errors import StartError
-from ._installation import broker_command, broker_environment, not_executable
+from ._installation import broker_command, broker_environment, installed_launcher, not_executable
 from ._lifeline import Lifeline
 
 _PROTOCOL = 1
@@ -99,7 +99,7 @@ class BrokerProcess:
                 stdout=subprocess.PIPE,
                 stderr=subprocess.PIPE,
                 bufsize=0,
-                env=broker_environment(),
+                env={**broker_environment(), "OTTLA_LAUNCHER": installed_launcher()},
                 **_OWN_GROUP,
             )
         except OSError as error:

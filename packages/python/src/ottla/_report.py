@@ -12,9 +12,20 @@ _EVENTS_MAX = 50
 _EXPLAIN_TIMEOUT_SECONDS = 5
 
 
-def describe_activity(broker: Broker) -> str:
+def report_sections(broker: Broker, since: datetime | None) -> list[tuple[str, str]]:
+    events = _describe_activity(broker, since)
+    findings = _describe_findings(broker)
+    if findings is None:
+        events += (
+            f"\nOttla's search for a cause did not finish within {_EXPLAIN_TIMEOUT_SECONDS} s. "
+            "The machine may be overloaded, or a broker may not respond."
+        )
+    return [("Ottla events", events), *([("Ottla findings", findings)] if findings else [])]
+
+
+def _describe_activity(broker: Broker, since: datetime | None) -> str:
     try:
-        events = broker.events(limit=_EVENTS_MAX + 1)
+        events = broker.events(since=since, limit=_EVENTS_MAX + 1)
         faults = broker.faults()
     except OttlaError as error:
         return f"The events are not available. {error}"
@@ -25,8 +36,8 @@ def describe_activity(broker: Broker) -> str:
     return "\n".join(lines) or "The broker recorded no events."
 
 
-def describe_findings(broker: Broker) -> str:
-    """An explanation that fails or is slow is left out, so that it cannot hide the test's own failure."""
+def _describe_findings(broker: Broker) -> str | None:
+    """An explanation must not hide the test's own failure, so one that fails is empty, and a slow one is None."""
     text = ""
 
     def explain() -> None:
@@ -41,7 +52,7 @@ def describe_findings(broker: Broker) -> str:
     thread = threading.Thread(target=explain, name="ottla-explain", daemon=True)
     thread.start()
     thread.join(_EXPLAIN_TIMEOUT_SECONDS)
-    return text
+    return None if thread.is_alive() else text
 
 
 def _describe_event(event: Event, *, with_node: bool) -> str:

@@ -2,6 +2,7 @@
 
 import inspect
 from collections.abc import Generator, Iterator, Mapping
+from datetime import datetime, timezone
 from typing import Any
 
 import pytest
@@ -10,11 +11,12 @@ from ._broker import AsyncBroker, Broker
 from ._control.base import DEFAULT_TIMEOUT_SECONDS
 from ._options import NewTopic, topic_list
 from ._pool import BrokerPool
-from ._report import describe_activity, describe_findings
+from ._report import report_sections
 
 _RESET_DEFAULTS = {"delete_topics": True, "keep_topics": (), "reset_schemas": False}
 _OPTION_NAMES = [*inspect.signature(Broker.start).parameters, *_RESET_DEFAULTS]
 _BROKER = pytest.StashKey[Broker]()
+_START = pytest.StashKey[float]()
 
 
 def pytest_addoption(parser: pytest.Parser) -> None:
@@ -71,16 +73,18 @@ def async_ottla(ottla: Broker) -> AsyncBroker:
 
 
 @pytest.hookimpl(hookwrapper=True)
-def pytest_runtest_makereport(item: pytest.Item) -> Generator[None, Any, None]:
+def pytest_runtest_makereport(item: pytest.Item, call: pytest.CallInfo[None]) -> Generator[None, Any, None]:
+    if call.when == "setup":
+        item.stash[_START] = call.start
     report: pytest.TestReport = (yield).get_result()
     if not report.failed:
         return
     broker = item.stash.get(_BROKER, None) or (getattr(item, "funcargs", None) or {}).get("ottla_session")
     # After the last test's teardown, the pool has stopped the broker.
     if isinstance(broker, Broker) and (broker.running or report.when != "teardown"):
-        report.sections.append(("Ottla events", describe_activity(broker)))
-        if findings := describe_findings(broker):
-            report.sections.append(("Ottla findings", findings))
+        was_reset = _BROKER in item.stash
+        since = None if was_reset else datetime.fromtimestamp(item.stash.get(_START, 0), timezone.utc)
+        report.sections.extend(report_sections(broker, since))
 
 
 def _options_of(item: pytest.Item, session: dict[str, Any]) -> tuple[dict[str, Any], list[NewTopic]]:

@@ -8,7 +8,7 @@ import type { ExplainOptions, Explanation, Finding } from '../../public/explain.
 import type { WaitCondition } from '../../public/groups.ts';
 import { linesOf, withoutCommand } from './finding-text.ts';
 import type { PollTimeoutError } from './polling.ts';
-import { relevantFindings, reportLinesOf } from './report-lines.ts';
+import { lateReportLine, type Reported, relevantFindings, reportLinesOf } from './report-lines.ts';
 
 const LIMIT_MS = 3000;
 
@@ -40,6 +40,7 @@ export class ExplainedTimeoutError extends TestkitError {
  */
 export async function findingLines(explainer: Explainer, omitted: readonly string[]): Promise<string[]> {
   const explanation = await attempt(explainer, {});
+  if (explanation.isLate) return [lateReportLine(explainer.limitMs ?? LIMIT_MS)];
   const findings = explanation.findings.filter(({ cause }) => !omitted.includes(cause)).map(withoutCommand);
   return reportLinesOf({ ...explanation, findings }).map((line) => render(line));
 }
@@ -71,7 +72,7 @@ function outlastsCommit({ cause, problem }: Finding): boolean {
 async function attempt(
   { timer, limitMs = LIMIT_MS, explain }: Explainer,
   options: ExplainOptions,
-): Promise<Pick<Explanation, 'findings' | 'endedGroups'>> {
+): Promise<Reported & { isLate?: boolean }> {
   const expired = new AbortController();
   const expiry = timer.schedule(limitMs, () => expired.abort());
   try {
@@ -79,7 +80,7 @@ async function attempt(
     // `ottla wait` may ask an older broker, which refuses the option `relevant`.
     return { ...explanation, findings: relevantFindings(explanation?.findings ?? []) };
   } catch {
-    return { findings: [] };
+    return { findings: [], isLate: expired.signal.aborted };
   } finally {
     expiry.cancel();
   }

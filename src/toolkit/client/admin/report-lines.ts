@@ -21,23 +21,54 @@ export function relevantFindings(findings: readonly Finding[]): readonly Finding
   return count <= 3 ? findings : findings.filter((each) => !gotEverything(each));
 }
 
-export function reportLinesOf({ findings, endedGroups }: Pick<Explanation, 'findings' | 'endedGroups'>): Wording[] {
-  const problems = findings.filter(({ problem }) => problem);
-  const allNotes = findings.filter((each) => !each.problem && !isInjected(each));
+export type Reported = Pick<Explanation, 'findings' | 'endedGroups' | 'emptyAutoCreatedTopics'>;
+
+export function reportLinesOf(reported: Reported): Wording[] {
+  const { findings, emptyAutoCreatedTopics = [] } = reported;
+  const { groups, kinds } = sharedFindings(reported);
+  const shared = groups.size > 0 ? [endedGroupsLine(groups.size, kinds)] : [];
+  const separate = findings.filter((each) => !isInjected(each) && !groups.has(each.group));
+  const problems = separate.filter(({ problem }) => problem);
+  const allNotes = separate.filter(({ problem }) => !problem);
   const notes = oneForEachGroup(allNotes);
 
-  const quietGroups = new Set<string | undefined>(endedGroups);
-  for (const { group } of problems) quietGroups.delete(group);
-  const ofEnded = notes.filter(({ group }) => quietGroups.has(group));
-  const sharesLine = ofEnded.length > SEPARATE_ENDED_GROUPS_MAX;
-  const shared = sharesLine ? [endedGroupsLine(ofEnded)] : [];
-  const separate = sharesLine ? notes.filter(({ group }) => !quietGroups.has(group)) : notes;
+  const fits = notes.length + shared.length <= NOTE_LINES_MAX;
+  const shown = fits ? notes : notes.slice(0, NOTE_LINES_MAX - shared.length - 1);
+  const omission = fits ? [] : [`This leaves out ${counted(allNotes.length - shown.length, 'note')}.`];
+  const mayBeShortcut = problems.length === 0 && emptyAutoCreatedTopics.length > 0;
+  const shortcut = mayBeShortcut ? [shortcutLine(emptyAutoCreatedTopics)] : [];
+  return [...[...findings.filter(isInjected), ...problems, ...shown].map(lineOf), ...shared, ...omission, ...shortcut];
+}
 
-  const fits = separate.length + shared.length <= NOTE_LINES_MAX;
-  const shown = fits ? separate : separate.slice(0, NOTE_LINES_MAX - shared.length - 1);
-  const omittedCount = allNotes.length - shown.length - (sharesLine ? ofEnded.length : 0);
-  const omission = fits ? [] : [`This leaves out ${counted(omittedCount, 'note')}.`];
-  return [...[...findings.filter(isInjected), ...problems, ...shown].map(lineOf), ...shared, ...omission];
+/** Replaces a report that is not ready in time, because silence would suggest that the broker knows no cause. */
+export function lateReportLine(limitMs: number): string {
+  return `Ottla's search for a cause did not finish within ${limitMs / 1000} s. The machine may be overloaded, or a broker may not respond.`;
+}
+
+/** Returns the ended groups of which the report would quote no finding, if more than three have ended. */
+export function foldedGroupsOf({ findings: all, endedGroups = [] }: Reported): string[] {
+  if (endedGroups.length <= SEPARATE_ENDED_GROUPS_MAX) return [];
+  const findings = relevantFindings(all);
+  const { groups, kinds } = sharedFindings({ findings, endedGroups });
+  const unique = kinds.filter(({ length }) => length === 1).flat();
+  const described = new Set(
+    [...findings.filter(({ group }) => !groups.has(group)), ...unique].map(({ group }) => group),
+  );
+  return endedGroups.filter((group) => !described.has(group));
+}
+
+/** Returns the groups that share one line, and their findings in lists of those that are alike. */
+function sharedFindings({ findings, endedGroups }: Reported): { groups: Set<Finding['group']>; kinds: Finding[][] } {
+  const quietGroups = new Set<Finding['group']>(endedGroups);
+  for (const { group, problem, cause } of findings) if (problem && cause !== 'no-members') quietGroups.delete(group);
+  const ofQuiet = findings.filter((each) => !isInjected(each) && quietGroups.has(each.group));
+  const groups = new Set(ofQuiet.map(({ group }) => group));
+  if (groups.size <= SEPARATE_ENDED_GROUPS_MAX) return { groups: new Set(), kinds: [] };
+
+  const problems = ofQuiet.filter(({ problem }) => problem);
+  // A problem replaces a common note of its group, but not a specific one.
+  const chosen = oneForEachGroup([...problems, ...ofQuiet]);
+  return { groups, kinds: [...groupedBy([...new Set([...chosen, ...problems])], predicateOf).values()] };
 }
 
 function isInjected({ cause }: Finding): boolean {
@@ -50,11 +81,27 @@ function oneForEachGroup(notes: readonly Finding[]): Finding[] {
   return [...groupedBy(sorted, (note) => note.group ?? note).values()].map(([first]) => first!);
 }
 
-/** The failed test's group may be one of them, so a note whose cause no other group has is quoted. */
-function endedGroupsLine(notes: readonly Finding[]): string {
-  const sentences = [...groupedBy(notes, ({ cause }) => cause)].map(([cause, alike]) => {
-    if (alike.length === 1) return alike[0]!.message;
-    return `Groups ${abbreviatedList(alike.map(({ group }) => quoted(group!)))} have the note ${cause}.`;
-  });
-  return `Note: The consumers of ${notes.length} groups have left, perhaps with tests that passed. ${sentences.join(' ')}`;
+/** Findings are alike if the same can be said of their groups. */
+function predicateOf({ cause, problem, offset }: Finding): string {
+  const hasStopped = cause === 'no-members' && offset !== undefined;
+  if (problem) return hasStopped ? 'stopped at a record' : 'have records to read';
+  return hasStopped ? 'stopped at a record, perhaps on purpose' : `have the note ${cause}`;
+}
+
+/** The failed test's group may be one of them, so a finding that is like no other is quoted. */
+function endedGroupsLine(groupCount: number, kinds: readonly Finding[][]): string {
+  const sentences = kinds
+    .toSorted((a, b) => a.length - b.length)
+    .map((alike) => {
+      if (alike.length === 1) return alike[0]!.message;
+      return `Groups ${abbreviatedList(alike.map(({ group }) => quoted(group!)))} ${predicateOf(alike[0]!)}.`;
+    });
+  return `Note: The consumers of ${groupCount} groups have left, perhaps with tests that passed. ${sentences.join(' ')}`;
+}
+
+function shortcutLine(topics: readonly string[]): string {
+  const names = abbreviatedList(topics.map(quoted));
+  const subject =
+    topics.length === 1 ? `Topic ${names} was auto-created and is` : `Topics ${names} were auto-created and are`;
+  return `Note: ${subject} still empty. Kafka returns an error for the Metadata request that creates a topic, but Ottla does not, so a test may have a different result here. To find out, run it with OTTLA_SHORTCUTS=minimal.`;
 }

@@ -9,6 +9,7 @@ import type { Implementations } from '../operation.ts';
 import { encodingField } from '../records/operations.ts';
 import { decodeField } from '../schemas/operations.ts';
 import type { Session } from '../session.ts';
+import { lastWrites } from './last-writes.ts';
 
 const CLEANUP_POLICY = 'cleanup.policy';
 const LIMIT_MAX = 500;
@@ -99,7 +100,16 @@ export const browseOperations = {
         internal: optional(v.boolean('must be true or false'), 'Includes the internal topics.'),
         topic: optional(v.string('must be the name of a topic'), 'Returns only this topic.'),
       }),
-    run: (session, input) => topicStatistics(session, input, cleanupPolicies(session)),
+    async run(session, input) {
+      const [topics, writes] = await Promise.all([
+        topicStatistics(session, input, cleanupPolicies(session)),
+        lastWrites(session.cluster, input.topic === undefined ? null : [input.topic]),
+      ]);
+      return topics.map((topic) => {
+        const lastWriteTime = writes.get(topic.name)?.reduce((latest, { timeMs }) => Math.max(latest, timeMs), 0);
+        return lastWriteTime ? { ...topic, lastWriteTime } : topic;
+      });
+    },
   },
 } satisfies Implementations;
 

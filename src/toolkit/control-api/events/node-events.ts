@@ -1,5 +1,6 @@
 /** The steps that read, watch and clear the recent events of one broker. */
 
+import { AutoCreatedTopics } from '../../../apis/evidence/auto-created-topics.ts';
 import { DelayNotes } from '../../../apis/evidence/delay-notes.ts';
 import { FetchNotes } from '../../../apis/evidence/fetch-notes.ts';
 import { GroupNotes } from '../../../apis/evidence/group-notes.ts';
@@ -86,6 +87,7 @@ export const clearEvidence: NodeOperation<null, null> = {
     node.lasting(GroupNotes).clear();
     node.lasting(RaceNotes).clear();
     node.lasting(DelayNotes).clear();
+    node.lasting(AutoCreatedTopics).idsByName.clear();
     return null;
   },
 };

@@ -11,6 +11,7 @@ import { listTransactions } from '../../client/admin/transactions/list.ts';
 import { TestkitError } from '../../public/errors.ts';
 import type { ExplainOptions, Explanation, FetchPosition, Finding } from '../../public/explain.ts';
 import { inSession, type Session } from '../session.ts';
+import { emptyAutoCreated } from './auto-created.ts';
 import { fullDisk } from './broker-wording.ts';
 import { eventFindings, precedesJoin, unresolvedEvents, visibleEvents } from './event-causes.ts';
 import { unusualEvents, withFacts } from './event-facts.ts';
@@ -66,9 +67,14 @@ export function explainGroups(
       .map((each) => ({ ...each, message: printable(each.message), remedy: printable(each.remedy) }))
       .sort((a, b) => rank(a) - rank(b));
     const endedGroups = subjects.filter(haveAllLeft).map(({ id }) => id);
-    const lines = relevant ? reportLinesOf({ findings: sorted, endedGroups }) : linesOf(sorted);
+    const emptyAutoCreatedTopics = relevant && named === null ? await emptyAutoCreated(inquiry) : [];
+    const context = {
+      ...(endedGroups.length > 0 && { endedGroups }),
+      ...(emptyAutoCreatedTopics.length > 0 && { emptyAutoCreatedTopics }),
+    };
+    const lines = relevant ? reportLinesOf({ findings: sorted, ...context }) : linesOf(sorted);
     const text = lines.map((line) => render(line)).join('\n');
-    return { findings: sorted, positions, text, ...(endedGroups.length > 0 && { endedGroups }) };
+    return { findings: sorted, positions, text, ...context };
   });
 }
 

@@ -2,6 +2,7 @@ import * as v from 'valibot';
 import { flag, name, optional } from '../input-fields.ts';
 import type { NodeOperations } from '../link/cluster-links.ts';
 import type { Implementations } from '../operation.ts';
+import { readAutoCreated } from './auto-created.ts';
 import { readCondition, readNotes } from './evidence.ts';
 import { explain } from './explain.ts';
 import { readDelayNotes } from './initial-delays.ts';
@@ -28,4 +29,5 @@ export const explainNodeOperations = (): NodeOperations => [
   readWithheld,
   readRaceNotes,
   readDelayNotes,
+  readAutoCreated,
 ];

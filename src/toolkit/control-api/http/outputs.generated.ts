@@ -651,6 +651,11 @@ export const TYPES = {
       },
       underReplicated: { type: 'integer', description: 'The number of partitions whose ISR lacks a replica.' },
       leaderless: { type: 'integer', description: 'The number of partitions without a leader.' },
+      lastWriteTime: {
+        type: 'integer',
+        description:
+          'When it was last written to, in milliseconds since the epoch. It is absent if no reachable leader has records.',
+      },
     },
     required: [
       'name',
@@ -1553,6 +1558,12 @@ export const TYPES = {
         items: { type: 'string' },
         description: 'The examined groups whose consumers have all left. It is absent if there are none.',
       },
+      emptyAutoCreatedTopics: {
+        type: 'array',
+        items: { type: 'string' },
+        description:
+          'The empty topics that a Metadata request auto-created with shortcuts on. It needs `relevant` and no `group`, and is absent if there are none.',
+      },
     },
     required: ['findings', 'positions', 'text'],
   },
@@ -1713,6 +1724,12 @@ export const TYPES = {
         items: { $ref: '#/components/schemas/Finding' },
         description:
           'The findings that are not problems, but may say why a group is behind. It is absent if there are none.',
+      },
+      foldedGroups: {
+        type: 'array',
+        items: { type: 'string' },
+        description:
+          'The ended groups of which the report of a failure would quote no finding. It is absent if there are none.',
       },
     },
     required: ['time', 'pollIntervalMs', 'topics', 'producers', 'groups', 'readers', 'problems', 'omitted'],

@@ -12,6 +12,7 @@ import type { InputOf, ValueOf } from '../../../wire/schema.ts';
 import { TestkitError } from '../../public/errors.ts';
 import { adviceNodeOperations } from '../advice/operations.ts';
 import { insightNodeOperations } from '../broker-insight.ts';
+import { browseNodeOperations } from '../browse/last-writes.ts';
 import { chaosNodeOperations } from '../chaos/operations.ts';
 import { connectedClientNodeOperations } from '../clients/operations.ts';
 import { clusterNodeOperations } from '../cluster/operations.ts';
@@ -39,6 +40,7 @@ function* nodeOperations(): Generator<NodeOperations[number]> {
   yield* connectedClientNodeOperations;
   yield* registryNodeOperations;
   yield* insightNodeOperations();
+  yield* browseNodeOperations();
   yield* chaosNodeOperations();
   yield* adviceNodeOperations();
   yield* explainNodeOperations();

@@ -6,9 +6,11 @@ import { timeSlices } from '../../../base/time-slices.ts';
 import { isInternalTopic } from '../../../base/topic-name.ts';
 import { CLUSTER_RESOURCE_NAME } from '../../../security/authorization/acl-types.ts';
 import { type DescribedGroup, topicsOf, totalLag } from '../../client/admin/group-overviews.ts';
+import { foldedGroupsOf } from '../../client/admin/report-lines.ts';
 import type { Finding, FindingCause } from '../../public/explain.ts';
 import type { FlowGroup, FlowRead, FlowTopic, Overview } from '../../public/overview.ts';
 import { examine, inquiryOf, mostRecentFirst } from '../explain/explain.ts';
+import { haveAllLeft } from '../explain/general-causes.ts';
 import type { GroupCase, Inquiry } from '../explain/group-case.ts';
 import { inSession, type Session } from '../session.ts';
 import { flowClients } from './flow-clients.ts';
@@ -90,6 +92,7 @@ export function overview(caller: Session): Promise<Overview> {
     const neededMs =
       groups.length * POLL_MS.perGroup + completed.size * POLL_MS.perExamined + partitionCount * POLL_MS.perPartition;
     const notes = visible.filter((each) => isNoteOnLag(each, byId));
+    const foldedGroups = foldedGroupsOf({ findings, endedGroups: subjects.filter(haveAllLeft).map(({ id }) => id) });
     const running = cluster.brokerIds();
     return {
       time,
@@ -100,6 +103,7 @@ export function overview(caller: Session): Promise<Overview> {
       readers,
       problems,
       ...(notes.length > 0 && { notes }),
+      ...(foldedGroups.length > 0 && { foldedGroups }),
       omitted: {
         topics: found.topics.filter((name) => !names.has(name)).length,
         groups: found.omittedGroups,

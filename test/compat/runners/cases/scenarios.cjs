@@ -53,7 +53,15 @@ module.exports = ({ describe, expect, timers, withKafka }) => {
   describe('without a reset', () => {
     const test = withKafka({ reset: false });
     test('one test creates a topic', (kafka) => kafka.createTopic('kept'));
-    test('the next one finds it', (kafka) => kafka.topic('kept'));
+    test('the next one finds it', async (kafka) => {
+      await kafka.topic('kept');
+      // Events are timed in milliseconds.
+      await new Promise((resolve) => setTimeout(resolve, 5));
+    });
+    test('fails with its own events', async (kafka) => {
+      await kafka.createTopic('own');
+      throw new Error('wanted');
+    });
     test('wrong options are refused', () => {
       expect(() => withKafka({ topic: 'a' })).toThrow("no option 'topic'");
       expect(() => withKafka({ reset: { keep: [] } })).toThrow("no option 'keep'");

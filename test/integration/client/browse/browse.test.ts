@@ -210,6 +210,7 @@ describe('in a cluster', () => {
       endOffsetSum: 30,
       cleanupPolicy: 'delete',
       leaderless: 0,
+      lastWriteTime: expect.closeTo(Date.now(), -6),
     });
     expect(triple).toMatchObject({ replicas: 3, cleanupPolicy: 'compact', bytes: expect.closeTo(1100, -2) });
 

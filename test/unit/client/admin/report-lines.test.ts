@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { render } from '../../../../src/base/suggestion.ts';
-import { reportLinesOf } from '../../../../src/toolkit/client/admin/report-lines.ts';
+import { foldedGroupsOf, reportLinesOf } from '../../../../src/toolkit/client/admin/report-lines.ts';
 
 const note = (group, cause = 'not-committing') => ({
   group,
@@ -31,10 +31,10 @@ test('a group keeps its most specific note, and notes without a group stay apart
   ).toEqual(['Note: a started-at-latest.', 'Note: undefined empty-topic.', 'Note: undefined empty-topic.']);
 });
 
-test('more than three groups that have left share a line, unless they have a problem', () => {
+test('more than three groups that have left share a line, unless they have another problem than no members', () => {
   const notes = names('g', 4).map((each) => note(each));
   expect(report(notes, names('g', 3))).toHaveLength(4);
-  expect(report([...notes, problem('g0')], names('g', 4))).toHaveLength(5);
+  expect(report([...notes, { ...problem('g0'), cause: 'stuck-at-record' }], names('g', 4))).toHaveLength(5);
   expect(report([...notes, note('crm', 'started-at-latest'), note('open')], [...names('g', 4), 'crm'])).toEqual([
     'Note: open not-committing.',
     expect.stringMatching(
@@ -53,4 +53,27 @@ test('the shared line counts towards the twenty', () => {
     expect.stringContaining('5 groups'),
     'This leaves out 2 notes.',
   ]);
+});
+
+test('finished readers share a line, which quotes the findings that differ', () => {
+  const finished = names('g', 4).flatMap((each) => [note(each), problem(each)]);
+  const died = [{ ...problem('service'), offset: 0 }, note('service', 'empty-topic')];
+  const done = { ...note('done', 'caught-up'), command: [] };
+  const endedGroups = [...names('g', 4), 'service', 'done'];
+  expect(report([...finished, ...died], endedGroups)).toEqual([
+    expect.stringMatching(
+      /5 groups .* service empty-topic\. service no-members\. Groups "g0", [^.]* have records to read\.$/,
+    ),
+  ]);
+  expect(report(names('g', 3).map(problem), endedGroups)).toHaveLength(3);
+  expect(foldedGroupsOf({ findings: [...finished, ...died, done], endedGroups })).toEqual([...names('g', 4), 'done']);
+  expect(foldedGroupsOf({ findings: [...finished, done], endedGroups: ['g0', 'g1', 'done'] })).toEqual([]);
+});
+
+test('the shortcut ends a report that shows no problem', () => {
+  const last = (findings, endedGroups) =>
+    render(reportLinesOf({ findings, endedGroups, emptyAutoCreatedTopics: ['a', 'b'] }).at(-1));
+  const findings = names('g', 4).map(problem);
+  expect(last(findings, names('g', 4))).toMatch(/"a".*"b".* may .*OTTLA_SHORTCUTS=minimal/);
+  expect(last(findings, [])).toBe('Problem: g3 no-members.');
 });

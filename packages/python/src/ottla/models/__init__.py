@@ -355,6 +355,8 @@ class TopicStatistics(TopicSummary):
     """The number of partitions whose ISR lacks a replica."""
     leaderless: int
     """The number of partitions without a leader."""
+    last_write_time: int | None = dataclasses.field(default=None, kw_only=True)
+    """When it was last written to, in milliseconds since the epoch. It is absent if no reachable leader has records."""
 
 
 @dataclasses.dataclass(frozen=True)
@@ -942,6 +944,10 @@ class Explanation:
     """The findings for a terminal or a test report, one on each line. It is empty if there are none."""
     ended_groups: list[str] | None = dataclasses.field(default=None, kw_only=True)
     """The examined groups whose consumers have all left. It is absent if there are none."""
+    empty_auto_created_topics: list[str] | None = dataclasses.field(default=None, kw_only=True)
+    """The empty topics that a Metadata request auto-created with shortcuts on. It needs `relevant` and no `group`, and
+    is absent if there are none.
+    """
 
 
 @dataclasses.dataclass(frozen=True)
@@ -1047,6 +1053,8 @@ class Overview:
     omitted: FlowOmissions
     notes: list[Finding] | None = dataclasses.field(default=None, kw_only=True)
     """The findings that are not problems, but may say why a group is behind. It is absent if there are none."""
+    folded_groups: list[str] | None = dataclasses.field(default=None, kw_only=True)
+    """The ended groups of which the report of a failure would quote no finding. It is absent if there are none."""
 
 
 @dataclasses.dataclass(frozen=True)

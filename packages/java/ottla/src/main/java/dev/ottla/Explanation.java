@@ -9,6 +9,7 @@ public final class Explanation extends Result {
   private List<FetchPosition> positions;
   private String text;
   private List<String> endedGroups;
+  private List<String> emptyAutoCreatedTopics;
 
   Explanation() {}
 
@@ -30,5 +31,13 @@ public final class Explanation extends Result {
   /** The examined groups whose consumers have all left. It is absent if there are none. */
   public List<String> endedGroups() {
     return endedGroups;
+  }
+
+  /**
+   * The empty topics that a Metadata request auto-created with shortcuts on. It needs {@code relevant} and no {@code
+   * group}, and is absent if there are none.
+   */
+  public List<String> emptyAutoCreatedTopics() {
+    return emptyAutoCreatedTopics;
   }
 }

@@ -14,6 +14,7 @@ public final class Overview extends Result {
   private List<Finding> problems;
   private FlowOmissions omitted;
   private List<Finding> notes;
+  private List<String> foldedGroups;
 
   Overview() {}
 
@@ -60,5 +61,10 @@ public final class Overview extends Result {
   /** The findings that are not problems, but may say why a group is behind. It is absent if there are none. */
   public List<Finding> notes() {
     return notes;
+  }
+
+  /** The ended groups of which the report of a failure would quote no finding. It is absent if there are none. */
+  public List<String> foldedGroups() {
+    return foldedGroups;
   }
 }

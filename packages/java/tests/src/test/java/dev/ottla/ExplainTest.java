@@ -9,7 +9,6 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.time.Instant;
 import java.util.List;
-import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -54,7 +53,7 @@ class ExplainTest {
   void leavesOutAnExplanationThatNeverEnds() throws Exception {
     try (ServerSocket silent = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"))) {
       ControlApi api = new ControlApi(new ControlConnection("http://127.0.0.1:" + silent.getLocalPort(), "", null));
-      assertEquals(Optional.empty(), FailureFindings.of(api));
+      assertTrue(FailureFindings.of(api).orElseThrow().contains("did not finish within 5 s"));
     }
   }
 }

@@ -26,7 +26,10 @@ public final class FailureFindings {
     try {
       return Optional.ofNullable(call.get(TIMEOUT_SECONDS, TimeUnit.SECONDS)).filter(text -> !text.isEmpty())
           .map(text -> "Ottla's findings:\n  " + text.replace("\n", "\n  "));
-    } catch (ExecutionException | TimeoutException | InterruptedException e) {
+    } catch (TimeoutException e) {
+      return Optional.of("Ottla's search for a cause did not finish within " + TIMEOUT_SECONDS
+          + " s. The machine may be overloaded, or a broker may not respond.");
+    } catch (ExecutionException | InterruptedException e) {
       wasInterrupted |= e instanceof InterruptedException;
       return Optional.empty();
     } finally {
