@@ -156,6 +156,35 @@ describe.skipIf(toolchain.kind === 'missing')(suiteTitle("the console's overview
     await screenshots(page, 'overview-producer');
   });
 
+  test('finds the running test among finished ones', async () => {
+    const kafka = await startTestkit('broker');
+    for (const name of ['a', 'b', 'c', 'd', 'e', 'running']) {
+      await kafka.produce(name, [{ value: 'v' }]);
+      await kafka.seek(name, { topic: name, to: 'earliest' });
+    }
+    const client = new Kafka({ brokers: [kafka.bootstrapServers], logLevel: logLevel.NOTHING });
+    const consumer = client.consumer({ groupId: 'running', maxWaitTimeInMs: 100 });
+    onTestFinished(() => consumer.disconnect());
+    await consumer.subscribe({ topic: 'running' });
+    await consumer.run({ eachMessage: async () => undefined });
+    const page = await openConsole(kafka);
+    await page.getByText('Not shown: 5 ended groups').waitFor();
+    await expectItems(page, 'Groups', /^running /);
+    await expectItems(page, 'Findings');
+    await page.getByLabel('Ended groups').check();
+    await expectItems(page, 'Groups', /^running /, /^a /, /^b /, /^c /, /^d /, /^e /);
+
+    await kafka.produce('running', [{ value: 'v', timestamp: 1 }]);
+    for (const [list, column] of [
+      ['Topics', 'Last written'],
+      ['Groups', 'Members'],
+    ]) {
+      await page.getByRole('link', { name: list, exact: true }).click();
+      await page.getByRole('button', { name: column }).click();
+      await expectTexts(rowsOf(page, list).getByRole('link').first()).toEqual(['running']);
+    }
+  });
+
   test('leads from an empty broker to a first record, and keeps links to the list of topics', async () => {
     const kafka = await startTestkit('broker');
     const page = await openConsole(kafka);

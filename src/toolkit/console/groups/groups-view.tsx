@@ -2,6 +2,7 @@
 import type { JSX } from 'preact';
 import { useRef, useState } from 'preact/hooks';
 import type { GroupOverview } from '../../public/groups.ts';
+import { unfolded } from '../overview/items.ts';
 import { call } from '../shell/api.ts';
 import { nextPoll, usePoll } from '../shell/polling.ts';
 import { href, setQuery, useRoute } from '../shell/route.ts';
@@ -121,7 +122,8 @@ function useProblems(): { troubled: ReadonlySet<string | undefined>; isComplete:
   });
   // After a failed poll, the last problems may no longer be true.
   if (error || !data) return { troubled: new Set(), isComplete: !error };
-  const { problems, omitted } = data;
+  const { omitted } = data;
+  const problems = unfolded(data, data.problems);
   return {
     troubled: new Set(problems.filter(({ problem }) => problem).map(({ group }) => group)),
     isComplete: omitted.groups + omitted.unexaminedGroups === 0,

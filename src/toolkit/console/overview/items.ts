@@ -14,6 +14,8 @@ export interface Item {
   readonly hasProblem: boolean;
   /** Whether a client is connected, a group has members, or a topic is growing. */
   readonly isActive: boolean;
+  /** Whether a group has ended like many others, as those of finished tests do. */
+  readonly isFolded?: boolean;
   /** The topics that it writes or reads. */
   readonly topics: readonly string[];
   /** The topics in which its records are known to move. */
@@ -48,11 +50,18 @@ const PROBLEM_MARKS: Readonly<Record<string, string>> = {
 /** These notes say that a partition stands still, even if the group advances in the topic's other partitions. */
 const STANDSTILLS: readonly Finding['cause'][] = ['stuck-at-record', 'not-fetching'];
 
+/** The findings of a folded group appear only on its own page. */
+export function unfolded({ foldedGroups }: Overview, findings: readonly Finding[] = []): Finding[] {
+  const folded = new Set<Finding['group']>(foldedGroups);
+  return findings.filter(({ group }) => !folded.has(group));
+}
+
 export function itemsOf(overview: Overview, rates: Rates): Items {
   const written = new Set(overview.topics.filter((topic) => topic.written).map(({ name }) => name));
   const listed = new Set(overview.topics.map(({ name }) => name));
   const leaderless = new Set(overview.topics.flatMap(({ name, records }) => (records === null ? name : [])));
-  const problems = overview.problems.filter(({ problem }) => problem);
+  const problems = unfolded(overview, overview.problems).filter(({ problem }) => problem);
+  const allNotes = unfolded(overview, overview.notes);
 
   const topicItem = (topic: FlowTopic): Item => {
     const { name, exists, records } = topic;
@@ -76,7 +85,7 @@ export function itemsOf(overview: Overview, rates: Rates): Items {
     const isActive = (group.memberCount ?? 0) > 0;
     const keyOf = (topic: string): string => readKey({ group: group.id, topic });
     const movingTopics = topics.filter((topic) => rates.reads.get(keyOf(topic)));
-    const notes = overview.notes?.filter((each) => each.group === group.id && each.cause !== 'no-members') ?? [];
+    const notes = allNotes.filter((each) => each.group === group.id && each.cause !== 'no-members');
     const isWaiting = (topic: string): boolean =>
       (isActive && rates.stalled.has(keyOf(topic))) ||
       notes.some((note) => note.topic === topic && (STANDSTILLS.includes(note.cause) || !movingTopics.includes(topic)));
@@ -87,6 +96,7 @@ export function itemsOf(overview: Overview, rates: Rates): Items {
       details: groupDetails(group, rates.groups.get(group.id), leaderless),
       mark: own.length > 0 ? (PROBLEM_MARKS[own[0]!.cause] ?? inputMark ?? 'Problem') : mildMark,
       hasProblem: own.length > 0,
+      isFolded: overview.foldedGroups?.includes(group.id) === true,
       notes: waitingTopics.length > 0 ? notes : [],
       troubledTopics: own.flatMap(({ topic }) => topic ?? []),
     };

@@ -56,14 +56,18 @@ function tiersOf(topics: readonly Item[], consumers: readonly Item[]): (readonly
     const names = new Set(consumers.flatMap((each) => namesOf(each) ?? []));
     return topics.filter(({ name }) => names.has(name));
   };
-  // One topic is enough to place a group whose problem names none.
-  const firsts = consumers.flatMap(
-    (each) => (each.hasProblem && topics.find(({ name }) => each.topics.includes(name))) || [],
-  );
+  // One topic is enough to place a live group, or one whose problem names none.
+  const firsts = (state: 'hasProblem' | 'isActive'): Item[] =>
+    consumers.flatMap((each) => (each[state] && topics.find(({ name }) => each.topics.includes(name))) || []);
   return [
-    [...topics.filter(({ hasProblem }) => hasProblem), ...named((each) => each.troubledTopics), ...firsts],
+    [
+      ...topics.filter(({ hasProblem }) => hasProblem),
+      ...named((each) => each.troubledTopics),
+      ...firsts('hasProblem'),
+    ],
     named((each) => each.waitingTopics),
     [...topics.filter(({ isActive }) => isActive), ...named((each) => each.movingTopics)],
+    firsts('isActive'),
     topics.filter(({ topic }) => topic!.written),
     topics,
   ];

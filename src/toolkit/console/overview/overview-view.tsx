@@ -10,7 +10,7 @@ import { href, setQuery, useRoute } from '../shell/route.ts';
 import { FirstRecord } from '../topics/first-record.tsx';
 import { formatCount, plural } from '../ui/format.ts';
 import { Empty, Loaded, Notice, Page } from '../ui/layout.tsx';
-import { type Items, itemsOf } from './items.ts';
+import { type Items, itemsOf, unfolded } from './items.ts';
 import { Picture } from './picture.tsx';
 import { ratesOf, withSample } from './rates.ts';
 import { select } from './selection.ts';
@@ -36,7 +36,12 @@ export function OverviewView(): JSX.Element {
           return (
             <>
               <Omissions {...overview.omitted} />
-              <Problems findings={[...overview.problems, ...items.consumers.flatMap(({ notes = [] }) => notes)]} />
+              <Problems
+                findings={[
+                  ...unfolded(overview, overview.problems),
+                  ...items.consumers.flatMap(({ notes = [] }) => notes),
+                ]}
+              />
               {own.length + items.consumers.length > 0 && <FilteredPicture items={items} />}
               {own.every(({ written }) => !written) && <FirstRecord topic={own[0]?.name} />}
             </>
@@ -100,9 +105,11 @@ function FilteredPicture({ items }: { items: Items }): JSX.Element {
   const { query } = useRoute();
   const search = query.get('search') ?? '';
   const [showsIdle, showsInternal] = [query.has('showIdle'), query.has('showInternal')];
-  const selection = select(items, { search, showsIdle, showsInternal });
+  const showsEnded = query.has('showEnded');
+  const selection = select(items, { search, showsIdle, showsInternal, showsEnded });
   const { idle, internal, excess } = selection.hidden;
   const hidden = [
+    selection.foldedCount > 0 && plural(selection.foldedCount, 'ended group'),
     idle > 0 && plural(idle, 'idle topic'),
     internal > 0 && plural(internal, 'internal topic'),
     excess > 0 && `${formatCount(excess)} more, which the filter finds`,
@@ -127,6 +134,7 @@ function FilteredPicture({ items }: { items: Items }): JSX.Element {
           value={search}
           onInput={(event) => setQuery({ search: event.currentTarget.value })}
         />
+        {(showsEnded || selection.foldedCount > 0) && toggle('Ended groups', 'showEnded')}
         {(showsIdle || idle > 0) && toggle('Idle topics', 'showIdle')}
         {toggle('Internal topics', 'showInternal')}
         {hidden.length > 0 && <span class="end muted">Not shown: {hidden.join(' · ')}</span>}

@@ -13,14 +13,16 @@ export interface Choice {
   readonly search: string;
   readonly showsIdle: boolean;
   readonly showsInternal: boolean;
+  readonly showsEnded: boolean;
 }
 
 export interface Selection extends Items {
   /** The numbers of hidden topics by reason, and of the items of any kind that did not fit into their column. */
   readonly hidden: { readonly idle: number; readonly internal: number; readonly excess: number };
+  readonly foldedCount: number;
 }
 
-export function select(items: Items, { search, showsIdle, showsInternal }: Choice): Selection {
+export function select(items: Items, { search, showsIdle, showsInternal, showsEnded }: Choice): Selection {
   const isSearch = search.trim() !== '';
   const matches = ({ name }: Item): boolean => containsWords(search, [name]);
   const clients = [...items.producers, ...items.consumers];
@@ -33,7 +35,10 @@ export function select(items: Items, { search, showsIdle, showsInternal }: Choic
   const own = matching.filter((topic) => showsInternal || !topic.topic!.internal || topic.hasProblem);
   const hasFew = items.topics.filter(({ topic }) => !topic!.internal).length <= FEW_TOPICS;
   const keepsIdle = showsIdle || isSearch || hasFew;
-  const wanted = keepsIdle ? own : own.filter((topic) => isBusy(topic) || topic.topic!.internal);
+  const ofEnded = topicsOf((c) => showsEnded && c.isFolded === true);
+  const wanted = keepsIdle
+    ? own
+    : own.filter((topic) => isBusy(topic) || topic.topic!.internal || ofEnded.has(topic.name));
 
   let excess = 0;
   /** Each test outranks those after it. */
@@ -73,7 +78,9 @@ export function select(items: Items, { search, showsIdle, showsInternal }: Choic
       (c) => Boolean(c.movingTopics?.length),
       (c) => c.isActive,
     ]);
-  const [producers, consumers] = [column(items.producers), column(items.consumers)];
+  const unfolded = items.consumers.filter(({ isFolded }) => !isFolded || showsEnded || isSearch);
+  const producers = column(items.producers);
+  const consumers = column(unfolded).sort((a, b) => Number(b.isActive) - Number(a.isActive));
   const hidden = { idle: own.length - wanted.length, internal: matching.length - own.length, excess };
-  return { producers, topics, consumers, hidden };
+  return { producers, topics, consumers, hidden, foldedCount: items.consumers.length - unfolded.length };
 }

@@ -4,7 +4,7 @@ import { call } from '../shell/api.ts';
 import { broker } from '../shell/broker.ts';
 import { usePoll } from '../shell/polling.ts';
 import { href, setQuery, useRoute } from '../shell/route.ts';
-import { formatBytes, formatCompact, formatCount, plural } from '../ui/format.ts';
+import { formatBytes, formatCompact, formatCount, formatTime, plural } from '../ui/format.ts';
 import { Badge, Empty, Loaded, Page } from '../ui/layout.tsx';
 import { type Column, Table } from '../ui/table.tsx';
 import { Text } from '../ui/text.tsx';
@@ -23,6 +23,10 @@ const COLUMNS: readonly Column<TopicRow>[] = [
     isMinor: true,
   },
   numberColumn('Records/s', 'rate', ({ rate }) => <span class={rate ? '' : 'muted'}>{formatCompact(rate)}</span>),
+  {
+    ...numberColumn('Last written', 'lastWriteTime', ({ lastWriteTime: time }) => (time ? formatTime(time) : '–')),
+    isMinor: true,
+  },
   { title: '', cell: deleteButtonOf, isMinor: true },
 ];
 
@@ -119,7 +123,7 @@ function TopicList({ topics }: { topics: readonly TopicRow[] }): JSX.Element {
 
 function numberColumn(
   title: string,
-  field: 'partitionCount' | 'replicas' | 'records' | 'bytes' | 'rate',
+  field: 'partitionCount' | 'replicas' | 'records' | 'bytes' | 'rate' | 'lastWriteTime',
   cell: Column<TopicRow>['cell'],
 ): Column<TopicRow> {
   return { title, cell, isNumeric: true, sortBy: (row) => row[field] ?? -1 };
