@@ -156,8 +156,8 @@ export function refuseMemberSettings(
   if (own.length === 0) return;
   const reason =
     brokers === 1
-      ? "it chooses its broker's ID, listeners and directories. Remove the setting, or leave out the brokers option " +
-        '(--brokers). To restart a broker without that option, stop it, and start it with the same data directory and ports.'
+      ? "even a cluster of one chooses its broker's ID, listeners and directories. Remove the setting, or leave out the brokers option " +
+        '(--brokers). To restart a broker without that option, stop it or kill its process, and start it with the same data directory and ports.'
       : 'each broker needs a different value. Remove the setting, or start each broker separately with its own server.properties.';
   throw new ClusterError(`${own.join(', ')} cannot be set for a cluster, because ${reason}`, {
     code: 'OTTLA_INVALID_CONFIG',

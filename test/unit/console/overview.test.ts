@@ -114,3 +114,16 @@ it('splits a long name before its difference from a similar one', () => {
   expect(distinctParts(all[0]!, all)).toEqual(['com.example.warehouse.st', 'ock.added']);
   expect(distinctParts(all[2]!, all)).toEqual([all[2]]);
 });
+
+it('folds ended groups with their producers, and keeps the idle topic of one that differs', () => {
+  const ended = (id, name) => ({ ...group(id, name), memberCount: 0 });
+  const suite = items({
+    topics: many,
+    groups: [ended('failed', 't1'), ended('passed', 't2'), group('running', 't2')],
+    producers: [{ ...producer('passed', 't2', ['passed']), connected: false }],
+    foldedGroups: ['passed'],
+  });
+  const { producers, consumers, foldedCount } = select(suite, PLAIN);
+  expect([producers, names(consumers), foldedCount]).toEqual([[], ['running', 'failed'], 1]);
+  expect(names(select(suite, { ...PLAIN, search: 'passed' }).consumers)).toContain('passed');
+});

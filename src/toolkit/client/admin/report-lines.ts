@@ -3,7 +3,7 @@ import { groupedBy } from '../../../base/grouped-by.ts';
 import { abbreviatedList, counted, quoted } from '../../../base/phrases.ts';
 import type { Wording } from '../../../base/suggestion.ts';
 import type { Explanation, Finding, FindingCause } from '../../public/explain.ts';
-import { lineOf } from './finding-text.ts';
+import { lineOf, withoutCommand } from './finding-text.ts';
 
 const NOTE_LINES_MAX = 20;
 const SEPARATE_ENDED_GROUPS_MAX = 3;
@@ -50,10 +50,8 @@ export function foldedGroupsOf({ findings: all, endedGroups = [] }: Reported): s
   if (endedGroups.length <= SEPARATE_ENDED_GROUPS_MAX) return [];
   const findings = relevantFindings(all);
   const { groups, kinds } = sharedFindings({ findings, endedGroups });
-  const unique = kinds.filter(({ length }) => length === 1).flat();
-  const described = new Set(
-    [...findings.filter(({ group }) => !groups.has(group)), ...unique].map(({ group }) => group),
-  );
+  const rare = kinds.filter((alike) => isRare(alike, groups.size)).flat();
+  const described = new Set([...findings.filter(({ group }) => !groups.has(group)), ...rare].map(({ group }) => group));
   return endedGroups.filter((group) => !described.has(group));
 }
 
@@ -88,13 +86,21 @@ function predicateOf({ cause, problem, offset }: Finding): string {
   return hasStopped ? 'stopped at a record, perhaps on purpose' : `have the note ${cause}`;
 }
 
-/** The failed test's group may be one of them, so a finding that is like no other is quoted. */
+/** Most tests pass, so a finding that few groups have probably belongs to a failure. */
+function isRare({ length }: readonly Finding[], groupCount: number): boolean {
+  return length <= SEPARATE_ENDED_GROUPS_MAX && length < groupCount / 2;
+}
+
 function endedGroupsLine(groupCount: number, kinds: readonly Finding[][]): string {
   const sentences = kinds
     .toSorted((a, b) => a.length - b.length)
-    .map((alike) => {
-      if (alike.length === 1) return alike[0]!.message;
-      return `Groups ${abbreviatedList(alike.map(({ group }) => quoted(group!)))} ${predicateOf(alike[0]!)}.`;
+    .flatMap((alike) => {
+      if (!isRare(alike, groupCount))
+        return `Groups ${abbreviatedList(alike.map(({ group }) => quoted(group!)))} ${predicateOf(alike[0]!)}.`;
+      const remedies = alike
+        .filter(({ cause }) => !COMMON_CAUSES.includes(cause))
+        .map((each) => withoutCommand(each).remedy);
+      return [...alike.map(({ message }) => message), ...new Set(remedies.filter(Boolean))];
     });
   return `Note: The consumers of ${groupCount} groups have left, perhaps with tests that passed. ${sentences.join(' ')}`;
 }

@@ -14,7 +14,7 @@ export interface Item {
   readonly hasProblem: boolean;
   /** Whether a client is connected, a group has members, or a topic is growing. */
   readonly isActive: boolean;
-  /** Whether a group has ended like many others, as those of finished tests do. */
+  /** Whether a group, or its producer, has ended like many others, as those of finished tests do. */
   readonly isFolded?: boolean;
   /** The topics that it writes or reads. */
   readonly topics: readonly string[];
@@ -61,6 +61,7 @@ export function itemsOf(overview: Overview, rates: Rates): Items {
   const listed = new Set(overview.topics.map(({ name }) => name));
   const leaderless = new Set(overview.topics.flatMap(({ name, records }) => (records === null ? name : [])));
   const problems = unfolded(overview, overview.problems).filter(({ problem }) => problem);
+  const folded = new Set(overview.foldedGroups);
   const allNotes = unfolded(overview, overview.notes);
 
   const topicItem = (topic: FlowTopic): Item => {
@@ -96,7 +97,7 @@ export function itemsOf(overview: Overview, rates: Rates): Items {
       details: groupDetails(group, rates.groups.get(group.id), leaderless),
       mark: own.length > 0 ? (PROBLEM_MARKS[own[0]!.cause] ?? inputMark ?? 'Problem') : mildMark,
       hasProblem: own.length > 0,
-      isFolded: overview.foldedGroups?.includes(group.id) === true,
+      isFolded: folded.has(group.id),
       notes: waitingTopics.length > 0 ? notes : [],
       troubledTopics: own.flatMap(({ topic }) => topic ?? []),
     };
@@ -104,6 +105,7 @@ export function itemsOf(overview: Overview, rates: Rates): Items {
 
   const producerItem = (client: FlowClient): Item => ({
     ...clientItem('producer', client),
+    isFolded: !client.connected && client.groups.length > 0 && client.groups.every((id) => folded.has(id)),
     movingTopics: client.activeTopics?.filter((name) => rates.topics.get(name)) ?? [],
   });
 

@@ -35,7 +35,10 @@ export function select(items: Items, { search, showsIdle, showsInternal, showsEn
   const own = matching.filter((topic) => showsInternal || !topic.topic!.internal || topic.hasProblem);
   const hasFew = items.topics.filter(({ topic }) => !topic!.internal).length <= FEW_TOPICS;
   const keepsIdle = showsIdle || isSearch || hasFew;
-  const ofEnded = topicsOf((c) => showsEnded && c.isFolded === true);
+  const isUnfolded = ({ isFolded }: Item): boolean => !isFolded || showsEnded || isSearch;
+  // An ended group that differs from the folded ones may belong to the failed test, although its topic is idle.
+  const hasFolded = clients.some(({ isFolded }) => isFolded);
+  const ofEnded = topicsOf((c) => hasFolded && c.kind === 'group' && isUnfolded(c));
   const wanted = keepsIdle
     ? own
     : own.filter((topic) => isBusy(topic) || topic.topic!.internal || ofEnded.has(topic.name));
@@ -78,8 +81,8 @@ export function select(items: Items, { search, showsIdle, showsInternal, showsEn
       (c) => Boolean(c.movingTopics?.length),
       (c) => c.isActive,
     ]);
-  const unfolded = items.consumers.filter(({ isFolded }) => !isFolded || showsEnded || isSearch);
-  const producers = column(items.producers);
+  const unfolded = items.consumers.filter(isUnfolded);
+  const producers = column(items.producers.filter(isUnfolded));
   const consumers = column(unfolded).sort((a, b) => Number(b.isActive) - Number(a.isActive));
   const hidden = { idle: own.length - wanted.length, internal: matching.length - own.length, excess };
   return { producers, topics, consumers, hidden, foldedCount: items.consumers.length - unfolded.length };

@@ -18,13 +18,13 @@ export function unassigned(subject: GroupCase, { problem, topic, count, isLate, 
       topic,
     };
   }
-  const otherReason = isLate ? '' : 'its assignor leaves them out, or when ';
+  const otherReason = isLate ? '' : 'its assignor leaves partitions out, or when ';
   return {
     cause: 'partitions-unassigned',
     problem,
     message: `${subject.title} has not assigned ${what} to any member, as happens when ${otherReason}they are created after the members joined.`,
     remedy: paragraph(
-      !isLate && 'If the assignor does that on purpose, nothing is wrong.',
+      !isLate && 'If the assignor does that on purpose, nothing is wrong. Otherwise:',
       settingFor(subject, 'metadata-age'),
     ),
     topic,

@@ -50,7 +50,7 @@ test('a partition that an assignor leaves out is not late', async () => {
   const events = () => kafka.events({ kind: 'partitions-unassigned' });
   await until(async () => (await events()).length);
   expect(await events()).toMatchObject([{ group: 'stale' }]);
-  expect((await kafka.explain({ group: 'custom' })).text).toMatch(/^Note: .* its assignor leaves them out/);
+  expect((await kafka.explain({ group: 'custom' })).text).toMatch(/^Note: .* its assignor leaves partitions out/);
 });
 
 test('a consumer behind an open transaction is reported only if the producer has disconnected', async () => {

@@ -77,3 +77,15 @@ test('the shortcut ends a report that shows no problem', () => {
   expect(last(findings, names('g', 4))).toMatch(/"a".*"b".* may .*OTTLA_SHORTCUTS=minimal/);
   expect(last(findings, [])).toBe('Problem: g3 no-members.');
 });
+
+test('a few failures of one kind keep their details and their remedy', () => {
+  const late = names('f', 2).map((each) => ({ ...note(each, 'started-at-latest'), remedy: 'Start earlier.' }));
+  const [findings, endedGroups] = [
+    [...names('g', 3).map(problem), ...late],
+    [...names('g', 3), ...names('f', 2)],
+  ];
+  expect(report(findings, endedGroups)[0]).toContain(
+    'f0 started-at-latest. f1 started-at-latest. Start earlier. Groups "g0"',
+  );
+  expect(foldedGroupsOf({ findings, endedGroups })).toEqual(names('g', 3));
+});
