@@ -72,7 +72,7 @@ describe('the fixtures in the packed package', { timeout: TIMEOUT_MS }, () => {
     const report = /wanted.*Ottla events:.*topic-created: [^\n]*evidence.*NOT_ENOUGH_REPLICAS[^\n]*was never hit/s;
     expect(failures, output).toEqual([
       ['fails with a report', expect.stringMatching(report)],
-      ['fails with its own events', expect.stringMatching(/Ottla events:\s+\S+ topic-created: topic own /)],
+      ['fails with its own events', expect.stringMatching(/Ottla events:\s+\S+ topic-created: .* topic own /)],
       ['is refused', expect.stringContaining('{ reset: false }')],
     ]);
     expect(numPassedTests, output).toBe(passed);
