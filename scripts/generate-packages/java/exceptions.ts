@@ -98,6 +98,10 @@ export const METHODS: Record<string, Record<string, Method>> = {
   },
   TopicsApi: {
     topic: of('describeTopic', 'Describes a topic.'),
+    topicActivity: {
+      ...of('topicStatistics', 'Returns {@link #topicStatistics(boolean)}, and when each topic was last written to.'),
+      result: 'TopicActivity',
+    },
     deleteTopic: of('deleteTopic', 'Deletes a topic.'),
     trimTopic: of('trimTopic', 'Deletes the records before an offset or a time.'),
   },
@@ -114,7 +118,6 @@ export const HAND_WRITTEN: Record<string, readonly string[]> = {
   listTopics: ['internal'],
   readRecord: ['maxBytes', 'decode', 'expandAny', 'formatTimes'],
   stopChaos: ['afterFaults', 'timeoutMs'],
-  topicStatistics: ['internal', 'topic'],
   waitForCrash: ['timeoutMs'],
   waitForFault: ['timeoutMs'],
   ...Object.fromEntries(

@@ -73,10 +73,11 @@ def async_ottla(ottla: Broker) -> AsyncBroker:
 
 
 @pytest.hookimpl(hookwrapper=True)
-def pytest_runtest_makereport(item: pytest.Item, call: pytest.CallInfo[None]) -> Generator[None, Any, None]:
-    if call.when == "setup":
-        item.stash[_START] = call.start
+def pytest_runtest_makereport(item: pytest.Item) -> Generator[None, Any, None]:
     report: pytest.TestReport = (yield).get_result()
+    if report.when == "setup":
+        # Before pytest 7.3, a report has no start.
+        item.stash[_START] = getattr(report, "start", 0)
     if not report.failed:
         return
     broker = item.stash.get(_BROKER, None) or (getattr(item, "funcargs", None) or {}).get("ottla_session")

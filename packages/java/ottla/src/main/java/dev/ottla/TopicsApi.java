@@ -80,6 +80,16 @@ public sealed interface TopicsApi permits ControlApi {
     return bind(http(this).get("/topics/" + segment(topic)), TopicDetails.class);
   }
 
+  /** Returns {@link #topicStatistics(boolean)}, and when each topic was last written to. */
+  default List<TopicActivity> topicActivity() {
+    return bindList(http(this).get("/topic-statistics"), TopicActivity.class);
+  }
+
+  /** Returns {@link #topicStatistics(boolean)}, and when each topic was last written to. */
+  default List<TopicActivity> topicActivity(TopicActivityOptions options) {
+    return bindList(http(this).get("/topic-statistics", options.toJson()), TopicActivity.class);
+  }
+
   /** Deletes a topic. */
   default void deleteTopic(String topic) {
     http(this).delete("/topics/" + segment(topic));

@@ -120,6 +120,7 @@ class ControlApiTest {
     assertEquals("four", new String(tail.records().get(0).value().bytes(), UTF_8));
     assertEquals(new BrowsedRecord.Content("dGg=", 5, true), kafka.recordAt("log", 0, 2, 2).value());
     assertEquals(4, kafka.topicStatistics("log").records());
+    assertTrue(kafka.topicActivity(new TopicActivityOptions().topic("log")).get(0).lastWriteTime() > 0);
     assertEquals(1, kafka.records("log", new RecordQuery().partition(0).max(1).readUncommitted()).size());
   }
 
