@@ -141,7 +141,7 @@ function transactionRemedy(partition: PartitionCase, facts: BlockingTransaction)
       command,
     );
   }
-  const timeout = paragraph('its timeout', timeoutMs !== null && `of ${duration(timeoutMs)}`);
+  const timeout = paragraph('its timeout', timeoutMs !== null && `of ${Math.round(timeoutMs / 1000)} s`);
   if (!hasDisconnected) {
     return {
       remedy: `This is normal if the producer commits at intervals, as a sink does at checkpoints. If the transaction stays open until ${timeout}, make the producer commit or abort it.`,
