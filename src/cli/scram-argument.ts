@@ -6,6 +6,7 @@
 import type { Random } from '../base/random.ts';
 import {
   newScramCredential,
+  newScramSalt,
   type ScramMechanism,
   type ScramSecret,
   scramMechanisms,
@@ -14,7 +15,6 @@ import { FormatError } from '../quorum/format.ts';
 import type { UserScramCredentialRecord } from '../wire/schema/user-scram-credential-record.ts';
 
 const ITERATIONS = 4096;
-const SALT_BYTES = 20;
 const EXAMPLE = 'SCRAM-SHA-256=[name=alice,password=secret]';
 
 /** Throws FormatError. */
@@ -78,7 +78,7 @@ function secretOf(
     if (iterations < iterationsMin || iterations > iterationsMax) {
       throw new FormatError(`--add-scram needs ${limit} iterations for ${name}.`);
     }
-    return { salt: salt ?? random.bytes(SALT_BYTES), iterations, password };
+    return { salt: salt ?? newScramSalt(random), iterations, password };
   };
 }
 

@@ -7,6 +7,7 @@
  *
  * As in Apache Kafka, the password is not normalised with SASLprep.
  */
+import type { Random } from '../base/random.ts';
 import type { UserScramCredentialRecord } from '../wire/schema/user-scram-credential-record.ts';
 
 export interface ScramMechanism {
@@ -29,6 +30,11 @@ export interface ScramSecret {
   readonly iterations: number;
   /** The plain password, or the result of applying PBKDF2 to it. */
   readonly password: { readonly text: string } | { readonly salted: Buffer };
+}
+
+/** Returns 20 printable characters. Kafka's salts are text too, and some clients, such as kafka-ts, decode them as UTF-8. */
+export function newScramSalt(random: Random): Buffer {
+  return Buffer.from(random.bytes(15).toString('base64url'));
 }
 
 export function newScramCredential(

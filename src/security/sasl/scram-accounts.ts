@@ -12,7 +12,7 @@ import type { Clock } from '../../base/clock.ts';
 import type { Random } from '../../base/random.ts';
 import { METADATA_VERSION } from '../../metadata/features.ts';
 import { type MetadataImage, scramKey } from '../../metadata/metadata-image.ts';
-import type { ScramMechanism } from '../../metadata/scram-credential.ts';
+import { newScramSalt, type ScramMechanism } from '../../metadata/scram-credential.ts';
 import type { UserScramCredentialRecord } from '../../wire/schema/user-scram-credential-record.ts';
 import type { Identity } from './mechanism.ts';
 import { invalidCredentials, loggedName } from './sasl-error.ts';
@@ -34,7 +34,6 @@ export interface ScramSources {
   readonly random: Random;
 }
 
-const SALT_BYTES = 20;
 const DERIVED_CREDENTIALS_MAX = 10_000;
 
 export class ScramAccounts {
@@ -93,7 +92,7 @@ export class ScramAccounts {
     const known = this.#derived.get(key);
     if (known?.password === password) return known.credential;
     if (this.#derived.size >= DERIVED_CREDENTIALS_MAX) this.#derived.delete(this.#derived.keys().next().value!);
-    const parameters = { salt: this.#sources.random.bytes(SALT_BYTES), iterations: this.#mechanism.iterationsMin };
+    const parameters = { salt: newScramSalt(this.#sources.random), iterations: this.#mechanism.iterationsMin };
     const credential = deriveScramKeys(this.#mechanism, password, parameters).then(({ storedKey, serverKey }) => ({
       ...parameters,
       storedKey,

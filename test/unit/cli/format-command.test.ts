@@ -164,6 +164,12 @@ test('users follow the features in the bootstrap records, each with a new salt u
   expect(records.slice(0, -2).map(({ type }) => type)).toEqual(records.slice(0, -2).map(() => 'FeatureLevelRecord'));
 });
 
+test('a generated salt is printable', () => {
+  const { fileSystem } = format({ standalone: true, scram: ['SCRAM-SHA-256=[name=alice,password=secret]'] });
+  const user = decodeMetadataRecord(readSnapshotFile(fileSystem.readFile('/a/bootstrap.checkpoint')).records.at(-1)!);
+  expect(user.type === 'UserScramCredentialRecord' && user.value.salt.toString('latin1')).toMatch(/^[!-~]+$/);
+});
+
 const example = 'Write it like SCRAM-SHA-256=[name=alice,password=secret].';
 
 test.each([

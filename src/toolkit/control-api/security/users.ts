@@ -1,6 +1,6 @@
 /** Lists, sets and deletes SCRAM credentials over the Kafka protocol. No message here contains a password. */
 import { quoted } from '../../../base/phrases.ts';
-import { scramMechanisms } from '../../../metadata/scram-credential.ts';
+import { newScramSalt, scramMechanisms } from '../../../metadata/scram-credential.ts';
 import { saltPassword } from '../../../security/sasl/scram-keys.ts';
 import { errorName } from '../../../wire/errors.ts';
 import {
@@ -21,7 +21,6 @@ import { invalid } from './acl-rules.ts';
 import { type Source, untilInEffect } from './in-effect.ts';
 
 export const PASSWORD_BYTES_MAX = 4096;
-const SALT_BYTES = 32;
 
 export async function listUsers({ client }: ClientSession): Promise<ScramUser[]> {
   return (await client.retrying(() => describeUsers(client, null))).sort((a, b) => (a.name < b.name ? -1 : 1));
@@ -50,7 +49,7 @@ export async function setUser(session: ClientSession, name: string, options: Use
     .map((mechanism) => ({ mechanism, iterations: options.iterations ?? mechanism.iterationsMin }));
   const alterations: Alteration[] = [];
   for (const { mechanism, iterations } of wanted) {
-    const parameters = { salt: session.random.bytes(SALT_BYTES), iterations };
+    const parameters = { salt: newScramSalt(session.random), iterations };
     const saltedPassword = await saltPassword(mechanism, options.password, parameters);
     alterations.push({ upsertions: [{ name, mechanism: mechanism.type, ...parameters, saltedPassword }] });
   }
