@@ -45,6 +45,11 @@ export const SHORTCUTS: readonly Shortcut[] = [
     off: 'Its start waits for the old session to expire.',
   },
   {
+    name: 'Repeated SCRAM nonce',
+    on: 'librdkafka before 2.6.1 logs in with SCRAM.',
+    off: 'It is refused, unless [old clients](../guides/emulation.md#old-clients) are served.',
+  },
+  {
     name: 'Rejoin',
     on: 'A group member whose client has ended is removed when another joins.',
     off: 'It keeps its partitions until its session expires.',

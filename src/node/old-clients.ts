@@ -23,22 +23,25 @@ export function servesOldClients(config: NodeConfig): boolean {
   );
 }
 
+/** Tells the user how to make the broker serve old clients. */
+export function oldClientRemedy(config: NodeConfig): string {
+  return emulatedRelease(config) === null
+    ? `set ${OLD_CLIENTS_ENABLE}=true`
+    : `emulate a release before 4.0 (without an emulation, ${OLD_CLIENTS_ENABLE} decides)`;
+}
+
 export function oldClientDispatch(
   config: NodeConfig,
   table: ApiTable,
   services: OldApiServices,
 ): Pick<DispatchOptions, 'table' | 'otherVersions'> {
   const serves = servesOldClients(config);
-  const remedy =
-    emulatedRelease(config) === null
-      ? `set ${OLD_CLIENTS_ENABLE}=true`
-      : `emulate a release before 4.0 (without an emulation, ${OLD_CLIENTS_ENABLE} decides)`;
   let oldApiOf: ReturnType<typeof oldApis> | undefined;
   return {
     table: serves ? advertisingOldVersions(table) : table,
     otherVersions(api, apiVersion) {
       if (!isOldVersion(api, apiVersion)) return undefined;
-      oldApiOf ??= oldApis(services, serves ? null : `upgrade the client, or ${remedy}`);
+      oldApiOf ??= oldApis(services, serves ? null : `upgrade the client, or ${oldClientRemedy(config)}`);
       return oldApiOf(api);
     },
   };

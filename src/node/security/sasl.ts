@@ -7,7 +7,7 @@
  */
 
 import { errorMessage } from '../../base/error-text.ts';
-import type { EventSink } from '../../base/event-log.ts';
+import type { EventLog } from '../../base/event-log.ts';
 import type { Logger } from '../../base/logger.ts';
 import type { BrokerSettings } from '../../config/broker-settings.ts';
 import { ConfigError, settingError } from '../../config/config-key.ts';
@@ -18,6 +18,7 @@ import { readFailure } from '../../config/sources/read-failure.ts';
 import { isPresent } from '../../io/private-files.ts';
 import type { MetricSource } from '../../metrics/metric-family.ts';
 import type { MetadataQuorum } from '../../quorum/metadata-quorum.ts';
+import { OLD_CLIENTS_ENABLE } from '../../releases/old-clients/removed-versions.ts';
 import { GssapiMechanisms } from '../../security/kerberos/gssapi-mechanisms.ts';
 import { type JaasFile, jaasSettingName, parseJaasFile, withServerSectionOf } from '../../security/sasl/jaas.ts';
 import { listenerMechanisms } from '../../security/sasl/listener-mechanisms.ts';
@@ -25,12 +26,13 @@ import { assertPinsApply, pinnedRegion } from '../../security/sasl/login-pins.ts
 import { LoginTerms } from '../../security/sasl/login-terms.ts';
 import type { ServerMechanism } from '../../security/sasl/mechanism.ts';
 import { nodeLoginOf } from '../../security/sasl/node-login.ts';
+import { RepeatedNonces } from '../../security/sasl/repeated-nonce.ts';
 import { SaslCounters, type SaslListener } from '../../security/sasl/sasl-session.ts';
 import { allowsWeakCertificates } from '../../security/tls/tls-settings.ts';
 import { decodeMetadataRecord } from '../../wire/record-framing.ts';
 import type { UserScramCredentialRecord } from '../../wire/schema/user-scram-credential-record.ts';
 import type { LastingStates } from '../lasting-states.ts';
-import { servesOldClients } from '../old-clients.ts';
+import { oldClientRemedy, servesOldClients } from '../old-clients.ts';
 import type { Platform } from '../platform.ts';
 import { JwksEndpoints } from './jwks-endpoints.ts';
 import { ignoredNamesOf, loggedConfigs } from './logged-configs.ts';
@@ -42,7 +44,7 @@ export interface NodeSaslOptions {
   readonly platform: Platform;
   readonly logger: Logger;
   readonly lasting?: LastingStates;
-  readonly events?: EventSink;
+  readonly events?: Pick<EventLog, 'report' | 'record'>;
 }
 
 type Mechanisms = ReadonlyMap<string, ServerMechanism>;
@@ -90,6 +92,13 @@ export class NodeSasl {
     const settings = brokerConfig.current;
     const terms = this.#options.lasting?.get(LoginTerms) ?? new LoginTerms();
     this.#terms = terms;
+    const { node } = brokerConfig;
+    const repeatedNonces = new RepeatedNonces({
+      events: this.#options.events,
+      setting: OLD_CLIENTS_ENABLE,
+      // Current Linux distributions still ship such a librdkafka, so a broker with shortcuts accepts it in any profile.
+      remedy: node.hasShortcuts || servesOldClients(node) ? null : oldClientRemedy(node),
+    });
     for (const name of this.#listenerNames) {
       const mechanisms = this.#build(settings, name, (message) => logger.warn(message));
       const own = new ListenerSettings(settings, name);
@@ -102,7 +111,8 @@ export class NodeSasl {
         nodeLogin: nodeLoginOf(settings, name),
         frameSizeMax: own.number('sasl.server.max.receive.size'),
         failureDelayMs: own.number('connection.failed.authentication.delay.ms'),
-        servesOldClients: servesOldClients(brokerConfig.node),
+        servesOldClients: servesOldClients(node),
+        repeatedNonces,
         counters: new SaslCounters(),
         terms,
         clock: platform.clock,

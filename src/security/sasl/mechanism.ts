@@ -21,6 +21,8 @@ export interface SaslStep {
   readonly challenge: Buffer;
   /** Set when the client has proved who it is. */
   readonly identity?: Identity;
+  /** Set if the client's last SCRAM message repeated its nonce. The listener decides whether to accept the login. */
+  readonly repeatsNonce?: boolean;
   /** GSSAPI has no last challenge, so a client that sends bare messages expects no frame for it. */
   readonly omitsBareFrame?: true;
   /** Set if the challenge reports an error. The login fails when the client has acknowledged it. */

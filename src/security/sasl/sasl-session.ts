@@ -27,6 +27,7 @@ import { saslAuthenticateRequest, saslAuthenticateResponse } from '../../wire/sc
 import { saslHandshakeRequest, saslHandshakeResponse } from '../../wire/schema/sasl-handshake.ts';
 import { type LoginTerms, OWN_HANDSHAKE_ID } from './login-terms.ts';
 import type { Identity, SaslExchange, SaslStep, ServerMechanism } from './mechanism.ts';
+import type { RepeatedNonces } from './repeated-nonce.ts';
 import { loggedName, SaslError } from './sasl-error.ts';
 import { apiKeyOf, isApiVersionsSuccess, readRequest } from './sasl-frames.ts';
 
@@ -49,6 +50,7 @@ export interface SaslListener {
   /** `connection.failed.authentication.delay.ms` */
   readonly failureDelayMs: number;
   readonly servesOldClients: boolean;
+  readonly repeatedNonces: Pick<RepeatedNonces, 'admit'>;
   readonly counters: SaslCounters;
   readonly terms: LoginTerms;
   readonly clock: Clock;
@@ -273,6 +275,7 @@ export class SaslSession {
     try {
       if (this.#announcedFailure !== null) throw this.#announcedFailure;
       step = await exchange(request?.body.authBytes ?? frame);
+      if (step.repeatsNonce) this.#listener.repeatedNonces.admit(this.attempt.clientId, this.#peer.clientAddress);
       if (step.identity !== undefined && this.#terms?.refuseRenewals && (await this.#terms.claimRefusal?.())) {
         this.attempt.cause = 'renewal-refused';
         throw new SaslError(`a test refused the renewal of ${loggedName(step.identity.principal)} with refuseRenewals`);

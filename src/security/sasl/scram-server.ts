@@ -35,7 +35,7 @@ export function scramExchange(mechanism: ScramMechanism, accounts: ScramAccounts
     const serverFirst = formatServerFirst({ nonce, salt: credential.salt, iterations: credential.iterations });
 
     finish = async (finalMessage) => {
-      const { gs2Header: repeatedHeader, nonce: repeatedNonce, proof, withoutProof } = parseClientFinal(finalMessage);
+      const { gs2Header: repeatedHeader, nonce: finalNonce, proof, withoutProof } = parseClientFinal(finalMessage);
       // The proof covers only this copy of the header, so a difference means that the first message was altered.
       if (repeatedHeader !== gs2Header) {
         throw new SaslError(
@@ -43,7 +43,8 @@ export function scramExchange(mechanism: ScramMechanism, accounts: ScramAccounts
         );
       }
       // librdkafka before 2.6.1 repeats the client nonce in front of the combined nonce.
-      if (repeatedNonce !== nonce && repeatedNonce !== clientNonce + nonce) {
+      const repeatsNonce = finalNonce === clientNonce + nonce;
+      if (finalNonce !== nonce && !repeatsNonce) {
         throw new SaslError('the SCRAM client-final message has the wrong nonce');
       }
       const transcript = { clientFirstBare: bare, serverFirst, clientFinalWithoutProof: withoutProof };
@@ -54,7 +55,7 @@ export function scramExchange(mechanism: ScramMechanism, accounts: ScramAccounts
         throw invalidCredentials(`wrong password for ${isToken ? 'delegation token' : 'user'} ${loggedName(userName)}`);
       }
       const serverFinal = formatServerFinal(serverSignature(mechanism, credential.serverKey, transcript));
-      return { challenge: Buffer.from(serverFinal), identity };
+      return { challenge: Buffer.from(serverFinal), identity, repeatsNonce };
     };
     return { challenge: Buffer.from(serverFirst) };
   };
