@@ -125,9 +125,14 @@ function unknownCaFault(refused: RefusedChain): string {
   const last = chain.at(broken)!;
   const issuer = quotedName(readOr(() => issuerOf(last.raw), last.issuer ?? ''));
   const namesakes = trusted?.filter(({ subject }) => subject === last.issuer) ?? [];
-  if (last.subject === last.issuer && !isSignedBy(last, last)) {
+  const misread = chain.slice(0, chain.indexOf(last) + 1).find((each) => {
+    // OpenSSL looks no further than a certificate that seems self-signed, even if the peer has sent its issuer.
+    const endsPath = each === last ? each.subject === each.issuer : seemsSelfSigned(each, refused);
+    return endsPath && !isSignedBy(each, each);
+  });
+  if (misread !== undefined) {
     const advice = 'give it a subject of its own, or add it to the trust store';
-    return `${roleOf(last, chain)} has the same subject as its CA, so OpenSSL takes it for self-signed; ${advice}`;
+    return `${roleOf(misread, chain)} has the same subject as its CA, so OpenSSL takes it for self-signed; ${advice}`;
   }
   if (last === chain[0] && last.subject === last.issuer) return `it is self-signed, and is not ${store}`;
   if (namesakes.some((each) => isSignedBy(last, each))) {
@@ -137,6 +142,12 @@ function unknownCaFault(refused: RefusedChain): string {
   if (broken >= 0) return `${roleOf(last, chain)} was not signed with the key of the CA certificate ${issuer}`;
   const unsent = last.subject === last.issuer ? '' : `, and the ${refused.peer} did not send that CA's certificate`;
   return `its CA ${issuer} is not ${store}${unsent}`;
+}
+
+/** `checkIssued` compares names and key identifiers, but also needs a key usage that only a CA has. */
+function seemsSelfSigned(certificate: X509Certificate, { chain, error }: RefusedChain): boolean {
+  if (certificate === chain[0] && error.code === 'DEPTH_ZERO_SELF_SIGNED_CERT') return true;
+  return certificate.checkIssued(certificate);
 }
 
 function usageFault(chain: readonly X509Certificate[], peer: RefusedChain['peer']): string {

@@ -62,6 +62,7 @@ describe.each(['client', 'server'] as const)("a %s's certificate", (peer) => {
   const sha1Middle = ca('middle', { issuer: root, digest: 'sha1' });
   const expired = certify('leaf', { days: PAST });
   const namesake = certify('root', { issuer: root });
+  const namesakeCa = ca('root', { issuer: root });
   const weak: [string, Issued[], Issued[], RegExp][] = [
     ['a SHA-1 signature', [sha1], [root], /^the certificate is signed with SHA-1/],
     ['a SHA-1 issuer', [under(sha1Middle), sha1Middle], [root], /^its CA certificate "CN=middle" is signed with SHA-1/],
@@ -98,6 +99,19 @@ describe.each(['client', 'server'] as const)("a %s's certificate", (peer) => {
       /^the certificate has expired/,
     ],
     ["its CA's subject", [namesake], [root], /^the certificate has the same subject as its CA/],
+    ["its CA's subject, and that CA", [namesake, root], [root], /^the certificate has the same subject as its CA/],
+    [
+      "its issuer's subject, and that issuer",
+      [certify('middle', { issuer: middle }), middle, root],
+      [root],
+      /^the certificate has the same subject as its CA/,
+    ],
+    [
+      "an issuer that has the root's subject",
+      [under(namesakeCa), namesakeCa, root],
+      [root],
+      /^its CA certificate "CN=root" has the same subject as its CA/,
+    ],
     ['its own signature', [certify('leaf')], [root], /^it is self-signed, and is not in the trust store$/],
     ['an unknown root', [under(other), other], [root], /^its CA "CN=other" is not in the trust store$/],
     ['a missing issuer', [under(middle)], [root], /^its CA "CN=middle" is not in the trust store, and .* did not send/],
