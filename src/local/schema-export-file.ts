@@ -8,6 +8,7 @@ import { isTooLarge, readLimited } from '../io/limited-read.ts';
 import type { SchemaExport } from '../toolkit/control-api/seeds/load-export.ts';
 import { assertJson, JsonLimitError, JsonSyntaxError } from '../toolkit/json/json-reader.ts';
 import { readExport } from '../toolkit/schema-registry/read-export.ts';
+import { NoMd5Error } from '../toolkit/schema-registry/registry-error.ts';
 import { invalidOption } from './checked-options.ts';
 
 const EXPORT_MIB_MAX = 64;
@@ -26,6 +27,7 @@ export function readSchemaExport(path: string): SchemaExport {
 }
 
 function reasonOf(error: unknown, path: string): string {
+  if (error instanceof NoMd5Error) return error.message;
   if (isTooLarge(error))
     return `It exceeds the limit of ${EXPORT_MIB_MAX} MiB. Remove the subjects that you do not need.`;
   if (error instanceof JsonLimitError)

@@ -5,6 +5,7 @@ import { flagWith, ottla, wording } from '../../base/suggestion.ts';
 import { RegistryExporter } from '../../toolkit/client/schemas/export-registry.ts';
 import { TestkitError } from '../../toolkit/public/errors.ts';
 import { readExport } from '../../toolkit/schema-registry/read-export.ts';
+import { NoMd5Error } from '../../toolkit/schema-registry/registry-error.ts';
 import type { Context } from './context.ts';
 import { writeOutputFile } from './output-file.ts';
 
@@ -16,8 +17,12 @@ export async function exportSchemas({ session, output }: Context, path = '-', is
   try {
     readExport(exported);
   } catch (error) {
-    if (!(error instanceof TestkitError)) throw error;
-    warnings.push(`Ottla cannot start from this export until you correct it. ${error.message}`);
+    if (!(error instanceof TestkitError || error instanceof NoMd5Error)) throw error;
+    const verdict =
+      error instanceof NoMd5Error
+        ? 'The export was not checked.'
+        : 'Ottla cannot start from this export until you correct it.';
+    warnings.push(`${verdict} ${error.message}`);
   }
   for (const warning of warnings) output.warn(warning);
   const text = JSON.stringify(exported, null, 2);

@@ -1,6 +1,7 @@
 /** A KDC for tests: one realm, the AS and TGS exchanges, and pre-authentication with an encrypted timestamp. It has no socket. */
-import { createHash, createHmac } from 'node:crypto';
+import { createHmac } from 'node:crypto';
 import type { Clock } from '../../base/clock.ts';
+import { md5Hex, NO_MD5 } from '../../base/md5.ts';
 import type { Random } from '../../base/random.ts';
 import type { Login } from '../../config/sources/login-module-text.ts';
 import { isSameSecret } from '../sasl/scram-keys.ts';
@@ -195,8 +196,11 @@ export class Kdc {
       throw new Refusal('INAPP_CKSUM', `${subject} has no checksum of a supported type`);
     }
     const expected =
-      given.type === RSA_MD5 ? createHash('md5').update(body).digest() : checksum(sessionKey, Usage.TGS_CHECKSUM, body);
-    if (!isSameSecret(expected, given.bytes)) throw new Refusal('MODIFIED', `${subject} was altered`);
+      given.type === RSA_MD5 ? md5Hex(body) : checksum(sessionKey, Usage.TGS_CHECKSUM, body).toString('hex');
+    if (expected === null) {
+      throw new Refusal('INAPP_CKSUM', `${subject} has an MD5 checksum, ${NO_MD5}; run Ottla without FIPS mode`);
+    }
+    if (!isSameSecret(expected, given.bytes.toString('hex'))) throw new Refusal('MODIFIED', `${subject} was altered`);
     return {
       client,
       parent: ticket,

@@ -2,7 +2,7 @@
 import { quoted } from '../../base/phrases.ts';
 import { TestkitError } from '../public/errors.ts';
 import { conflictOf } from './import-subjects.ts';
-import { RegistryError } from './registry-error.ts';
+import { NoMd5Error, RegistryError } from './registry-error.ts';
 import { RegistryState } from './registry-state.ts';
 import { type SavedSubjects, savedSubjects } from './restore-subjects.ts';
 import { resemblesFormerText } from './rules/candidate.ts';
@@ -31,7 +31,7 @@ export interface ExportedSubjects {
   readonly latest: readonly SchemaVersion[];
 }
 
-/** Throws a TestkitError. */
+/** Throws a TestkitError or NoMd5Error. */
 export function readExport(root: unknown): ExportedSubjects {
   if (!isFields(root) || root['ottlaSchemaExport'] === undefined) {
     throw invalid('It was not written by "ottla schemas export".');
@@ -70,6 +70,7 @@ function items<Item>(root: Fields, list: string, read: (fields: Fields) => Item)
       return read(asFields(item, `${list}[]`));
     });
   } catch (error) {
+    if (error instanceof NoMd5Error) throw error;
     throw error instanceof FieldError || error instanceof RegistryError ? invalid(place + error.message) : error;
   }
 }

@@ -1,3 +1,5 @@
+import { NO_MD5 } from '../../base/md5.ts';
+import { REGISTRY_ERRORS } from '../client/schemas/error-codes.ts';
 import type { RegistryResponse } from '../client/schemas/registry-transport.ts';
 
 export class RegistryError extends Error {
@@ -7,6 +9,16 @@ export class RegistryError extends Error {
   constructor(errorCode: number, message: string) {
     super(message);
     this.errorCode = errorCode;
+  }
+}
+
+/** The machine is at fault, and not the schema or the file that holds it. */
+export class NoMd5Error extends RegistryError {
+  constructor() {
+    super(
+      REGISTRY_ERRORS.storeFailure,
+      `The schema registry needs MD5 for the GUIDs of schemas, ${NO_MD5}. Run Ottla without FIPS mode.`,
+    );
   }
 }
 

@@ -1,4 +1,5 @@
 /** A small Kerberos initiator. It shares the broker's codecs, so test/compat/kerberos checks those against other implementations. */
+import { createHash } from 'node:crypto';
 import { connect } from 'node:net';
 import { systemRandom } from '../../../src/base/system.ts';
 import {
@@ -98,7 +99,7 @@ export async function requestTicket(
   send: KdcTransport,
   proof: KeytabEntry | Credential,
   service: string,
-  { options = 0, timeMs = Date.now(), fields: bodyFields = {} } = {},
+  { options = 0, timeMs = Date.now(), fields: bodyFields = {}, usesMd5 = false } = {},
 ): Promise<Credential> {
   const isTgs = 'ticket' in proof;
   const [client, key] = isTgs ? [proof.client, proof.sessionKey] : [proof.principal, proof];
@@ -112,7 +113,9 @@ export async function requestTicket(
     8: encodeSequence(encodeInteger(key.type.id)),
     ...bodyFields,
   });
-  const sum = encodeFields([key.type.checksumId, encodeBytes(checksum(key, Usage.TGS_CHECKSUM, body))]);
+  const sum = usesMd5
+    ? encodeFields([7, encodeBytes(createHash('md5').update(body).digest())])
+    : encodeFields([key.type.checksumId, encodeBytes(checksum(key, Usage.TGS_CHECKSUM, body))]);
   const data = isTgs
     ? apRequest(proof, Usage.TGS_AUTHENTICATOR, sum, { timeMs })
     : encodeEncrypted(key, Usage.TIMESTAMP, encodeFields([encodeKerberosTime(timeMs)]), systemRandom);

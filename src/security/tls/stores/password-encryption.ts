@@ -16,7 +16,7 @@ import {
   SHA512,
 } from './key-derivation.ts';
 import { decryptRc2Cbc } from './rc2.ts';
-import { PasswordError, parsePrivateKey, StoreError, utf16BigEndian } from './store.ts';
+import { assertMd5, PasswordError, parsePrivateKey, StoreError, utf16BigEndian } from './store.ts';
 
 interface Cipher {
   readonly name: string;
@@ -126,6 +126,7 @@ async function* deriveCiphers(algorithm: DerElement | undefined, password: strin
   const [id, parameters] = childrenOf(algorithm);
   const oid = oidOf(id);
   const digest = PBES1_DIGESTS[oid];
+  if (digest === MD5) assertMd5();
   if (oid === PBES2) {
     yield await derivePbes2(parameters, password);
   } else if (digest !== undefined) {

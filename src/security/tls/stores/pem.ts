@@ -6,7 +6,7 @@
  */
 import type { KeyObject, X509Certificate } from 'node:crypto';
 import { decryptPrivateKey } from './password-encryption.ts';
-import { checkEntryCount, PasswordError, parseCertificate, parsePrivateKey, StoreError } from './store.ts';
+import { assertMd5, checkEntryCount, PasswordError, parseCertificate, parsePrivateKey, StoreError } from './store.ts';
 
 interface Block {
   readonly label: string;
@@ -73,6 +73,8 @@ function decryptTraditionalKey({ label, dekInfo, der }: Block, password: string 
   try {
     return createPrivateKey({ key, passphrase: password });
   } catch {
+    // The format derives its key with MD5, so without MD5 even the right password fails.
+    assertMd5();
     throw new PasswordError();
   }
 }

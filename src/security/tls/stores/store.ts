@@ -1,5 +1,6 @@
 /** What the readers of the three store formats (JKS, PKCS12 and PEM) have in common. */
 import type { KeyObject, X509Certificate } from 'node:crypto';
+import { md5Hex, NO_MD5 } from '../../../base/md5.ts';
 
 export interface KeyEntry {
   /** The key's own certificate comes first. */
@@ -55,6 +56,14 @@ export function parsePrivateKey(der: Buffer, type: 'pkcs8' | 'pkcs1' | 'sec1' = 
   } catch {
     throw new StoreError('Its private key is damaged or of an unsupported type.');
   }
+}
+
+/** Throws StoreError if OpenSSL has no MD5, which the older encryption schemes need. */
+export function assertMd5(): void {
+  if (md5Hex('') !== null) return;
+  throw new StoreError(
+    `Its encryption needs MD5, ${NO_MD5}. On a machine that has MD5, encrypt the key again with "openssl pkcs8 -topk8".`,
+  );
 }
 
 /** Java and PKCS12 hash a password as big-endian UTF-16. */

@@ -9,6 +9,7 @@ import { recordsOf } from '../../../wire/records/record-stream.ts';
 import { RegistryRefusal } from '../../client/schemas/registry-api.ts';
 import { TestkitError } from '../../public/errors.ts';
 import { importingRecords } from '../../schema-registry/import-subjects.ts';
+import { NoMd5Error } from '../../schema-registry/registry-error.ts';
 import { RegistryState } from '../../schema-registry/registry-state.ts';
 import { type RestoreRequest, restoreRequest } from '../../schema-registry/restore-subjects.ts';
 import { versionKey } from '../../schema-registry/store/record-keys.ts';
@@ -23,7 +24,14 @@ export async function restoreSchemas(
   snapshot: StoredSnapshot,
   startup: StartupContent = {},
 ): Promise<void> {
-  const response = await registry(await runTimeSliced(requestOf(home, snapshot, startup), home.timeBudget));
+  let request: RestoreRequest;
+  try {
+    request = await runTimeSliced(requestOf(home, snapshot, startup), home.timeBudget);
+  } catch (cause) {
+    if (!(cause instanceof NoMd5Error)) throw cause;
+    throw new TestkitError('OTTLA_REQUEST_FAILED', `Could not restore the schemas. ${cause.message}`, { cause });
+  }
+  const response = await registry(request);
   if (response.status !== 200) throw new RegistryRefusal('restore the schemas', response);
 }
 

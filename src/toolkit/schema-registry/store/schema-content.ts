@@ -1,5 +1,7 @@
 /** What makes a schema the same schema in every subject, and the GUID that follows from it. */
+import { md5Hex } from '../../../base/md5.ts';
 import type { SchemaReference, SchemaType } from '../../public/schemas.ts';
+import { NoMd5Error } from '../registry-error.ts';
 import { type Metadata, type RuleSet, unlessEmpty } from './data-contracts.ts';
 import { asFields, asInteger, asList, asOneOf, asString } from './json-fields.ts';
 
@@ -61,6 +63,7 @@ export function hasSameContract(one: SchemaContent, other: SchemaContent): boole
   return JSON.stringify([one.metadata, one.ruleSet]) === JSON.stringify([other.metadata, other.ruleSet]);
 }
 
+/** Throws NoMd5Error. */
 export function guidOf({ schema, references, metadata, ruleSet }: SchemaContent): string {
   const parts: (string | Buffer)[] = [schema];
   for (const { name, subject, version } of references) {
@@ -73,8 +76,8 @@ export function guidOf({ schema, references, metadata, ruleSet }: SchemaContent)
     parts.push([Object.entries(tags), Object.entries(properties), sensitive].flat(3).join(''));
   }
   if (ruleSet !== undefined) parts.push(JSON.stringify(ruleSet));
-  // Replay hashes every version, and a single call costs much less than a Hash object.
   const data = parts.length === 1 ? schema : Buffer.concat(parts.map((part) => Buffer.from(part)));
-  const hex = process.getBuiltinModule('node:crypto').hash('md5', data);
+  const hex = md5Hex(data);
+  if (hex === null) throw new NoMd5Error();
   return `${hex.slice(0, 8)}-${hex.slice(8, 12)}-${hex.slice(12, 16)}-${hex.slice(16, 20)}-${hex.slice(20)}`;
 }
