@@ -715,6 +715,11 @@ export class PartitionLog {
     return this.#state.savedLogStartOffset;
   }
 
+  /** Whether a power loss could undo a change to the folder's entries, such as the removal of a segment. */
+  get isFolderUnsynced(): boolean {
+    return this.#state.writer.awaitsSync(this.#state.directory);
+  }
+
   /** Called by the log directory when its checkpoint durably holds `offset`. */
   logStartOffsetSaved(offset: Offset): void {
     this.#state.savedLogStartOffset = Math.min(offset, this.logStartOffset);

@@ -37,6 +37,7 @@ interface CheckpointedLog {
   readonly logStartOffset: Offset;
   readonly savedLogStartOffset: Offset;
   readonly firstSegmentBaseOffset: Offset;
+  readonly isFolderUnsynced: boolean;
   logStartOffsetSaved(offset: Offset): void;
 }
 
@@ -290,11 +291,13 @@ export class DirectoryCheckpoints {
       const isUnsaved = logStartOffset > log.savedLogStartOffset;
       if (isUnsaved) unsaved.push([log, logStartOffset]);
       // A log needs no entry if it starts at its first segment's base offset, because the segment's file name stores
-      // that offset. However, a crash could bring back earlier segments whose removal is not durable yet. A start
-      // offset that has not been checkpointed before therefore always gets an entry.
-      // So does a tiered log, for which Apache Kafka would otherwise look for the deleted records in remote storage.
+      // that offset. A needless entry would make a start empty a folder that was restored from an older copy.
+      // However, a power loss could bring back earlier segments whose removal is not durable yet. A new start offset
+      // therefore always gets an entry, and keeps it until the folder is synced.
+      const awaitsFolderSync = log.isFolderUnsynced && this.#logStartOffsets.mayHave(name);
+      // Without an entry, Apache Kafka would look for a tiered log's deleted records in remote storage.
       const isTiered = log.config.remoteStorageEnable === true;
-      if (isUnsaved || isTiered || logStartOffset > log.firstSegmentBaseOffset)
+      if (isUnsaved || awaitsFolderSync || isTiered || logStartOffset > log.firstSegmentBaseOffset)
         logStartOffsets.set(name, logStartOffset);
     }
     return { recoveryPoints, logStartOffsets, unsaved };

@@ -13,7 +13,7 @@ import { deletableSegmentCount } from '../cleaner/retention.ts';
 import { DELETED_SUFFIX, PRODUCER_SNAPSHOT_SUFFIX, segmentFileName } from '../log-files.ts';
 import type { LogState } from '../log-state.ts';
 import { snapshotOffsets } from '../producers/producer-rebuild.ts';
-import { isHeldOpen } from '../storage-error.ts';
+import { isHeldOpen, isShortage } from '../storage-error.ts';
 import { Renames } from './renames.ts';
 import { roll } from './segment-changes.ts';
 
@@ -125,7 +125,7 @@ function hasSegmentBelow(log: LogState, endOffset: Offset): boolean {
 
 /**
  * Returns false if the segment stays in the log. It leaves the log only after the renames, because the checkpoint omits
- * a log start offset that the first segment's name implies.
+ * a log start offset that the first segment's name implies. It does so once the folder has been synced.
  */
 function deleteOldest(log: LogState, paths: string[]): boolean {
   const { fileSystem } = log.environment;
@@ -138,8 +138,9 @@ function deleteOldest(log: LogState, paths: string[]): boolean {
   } catch (error) {
     failure = error;
   }
-  if (isHeldOpen(fileSystem, failure)) {
+  if (isHeldOpen(fileSystem, failure) || isShortage(failure)) {
     renames.undo();
+    if (isShortage(failure)) throw failure;
     log.postponed('deletion of a segment', failure);
     return false;
   }
@@ -148,6 +149,8 @@ function deleteOldest(log: LogState, paths: string[]): boolean {
   log.segments.dropOldest();
   log.sizeInBytes -= segment.size;
   log.writer.forgetSegment(segment);
+  log.writer.addUnsyncedPath(log.directory);
+  log.environment.logChanged(log.topicPartition);
   if (failure !== null) throw failure;
   log.heldWork?.delete('deletion of a segment');
   paths.push(...renames.newPaths);
