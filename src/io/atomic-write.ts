@@ -48,7 +48,11 @@ export class ReplacedFile {
   readonly #fileSystem: FileSystem;
   readonly #path: string;
   #lastWrite = 0;
-  #syncsInFlight = 0;
+  /**
+   * Each of these syncs has the temporary file open. That file must not be renamed into place meanwhile, because
+   * Windows and SMB shares would refuse to replace it the next time.
+   */
+  readonly #syncsInFlight = new Set<Promise<void>>();
 
   constructor(fileSystem: FileSystem, path: string) {
     this.#fileSystem = fileSystem;
@@ -59,14 +63,15 @@ export class ReplacedFile {
   async write(data: string): Promise<boolean> {
     const write = ++this.#lastWrite;
     const temporary = temporaryOf(this.#path);
-    const handle = openWith(this.#fileSystem, temporary, data);
-    this.#syncsInFlight++;
+    const synced = syncAndClose(openWith(this.#fileSystem, temporary, data));
+    this.#syncsInFlight.add(synced);
     try {
-      await handle.sync();
+      await synced;
     } finally {
-      this.#syncsInFlight--;
-      handle.close();
+      this.#syncsInFlight.delete(synced);
     }
+
+    if (write === this.#lastWrite && this.#syncsInFlight.size > 0) await Promise.allSettled(this.#syncsInFlight);
     if (write !== this.#lastWrite) return false;
     this.#fileSystem.rename(temporary, this.#path, 'later');
     await this.#fileSystem.syncDirectoryAsync(directoryOf(this.#path));
@@ -76,9 +81,7 @@ export class ReplacedFile {
   writeNow(data: string, mode: RenameMode): void {
     this.cancel();
     const fileSystem = this.#fileSystem;
-    // A write in flight has the temporary file open. If that file were renamed into place, Windows would refuse to
-    // replace it the next time, so a second temporary file is used.
-    const isTemporaryOpen = this.#syncsInFlight > 0 && fileSystem.protectsOpenFiles === true;
+    const isTemporaryOpen = this.#syncsInFlight.size > 0;
     const temporary = temporaryOf(isTemporaryOpen ? temporaryOf(this.#path) : this.#path);
     writeSynced(fileSystem, temporary, data);
     fileSystem.rename(temporary, this.#path, mode);
@@ -88,6 +91,14 @@ export class ReplacedFile {
   /** Prevents in-flight writes from replacing the file. */
   cancel(): void {
     this.#lastWrite++;
+  }
+}
+
+async function syncAndClose(handle: FileHandle): Promise<void> {
+  try {
+    await handle.sync();
+  } finally {
+    handle.close();
   }
 }
 

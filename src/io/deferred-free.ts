@@ -22,15 +22,20 @@ let heldCount = 0;
 let lastClosed: Promise<void> = Promise.resolve();
 
 /**
- * Calls `replace`, which must put a new file at `path`, and then frees the old file's blocks in the background. Errors
- * from `replace` are propagated.
+ * Calls `replace`, which must put a new file at `path`, and then frees the old file's blocks in the background. If
+ * `replace` fails while the old file is kept open, it is called again without that. Its last error is propagated.
  */
 export function freeLater(path: string, replace: () => void): void {
   const descriptor = hold(path);
   try {
     replace();
-  } finally {
     if (descriptor !== null) lastClosed = lastClosed.then(() => release(descriptor));
+  } catch (error) {
+    if (descriptor === null) throw error;
+    // Some file systems, such as SMB shares, refuse to replace an open file.
+    heldCount--;
+    fs.closeSync(descriptor);
+    replace();
   }
 }
 

@@ -14,6 +14,7 @@
 import type { LeaderEpoch, Offset } from '../base/flavor.ts';
 import type { FileSystem } from '../io/file-system.ts';
 import { type EpochEntry, readLeaderEpochCheckpoint, writeLeaderEpochCheckpoint } from './directory/checkpoint-file.ts';
+import { replaceEvenIfOpen } from './segment/renames.ts';
 
 export class LeaderEpochCache {
   readonly #fileSystem: FileSystem;
@@ -178,7 +179,10 @@ export class LeaderEpochCache {
   }
 
   #write(sync: boolean): void {
-    writeLeaderEpochCheckpoint(this.#fileSystem, this.#path, this.#entries, sync);
+    // The log has the file open only to sync its first entry. Until that sync ends, recovery rebuilds all entries.
+    replaceEvenIfOpen(this.#fileSystem, this.#path, () =>
+      writeLeaderEpochCheckpoint(this.#fileSystem, this.#path, this.#entries, sync),
+    );
     this.#dirty = false;
     this.#begun = false;
   }

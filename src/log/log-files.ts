@@ -68,6 +68,7 @@ export function isSegmentFile(name: string, suffix: string): boolean {
 const LOG_FOLDER_FILES = [
   /^\d{20}\.(log|index|timeindex|txnindex|snapshot)(\.(cleaned|swap|tmp)|(\.\d+)?\.deleted)*$/,
   /^(leader-epoch-checkpoint|partition\.metadata|quorum-state|remote_log_snapshot)(\.tmp)?$/,
+  /^leader-epoch-checkpoint\.deleted$/,
   // Snapshots of the metadata log. Apache Kafka appends random digits to the epoch of an unfinished one.
   /^\d{20}-\d{10,}\.checkpoint(\.part|\.deleted)?$/,
 ];
