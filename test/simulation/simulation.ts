@@ -4,7 +4,7 @@
  * 1. The cluster starts, and the topics are created.
  * 2. Faults (faults.ts) are injected for `faultyMs`. Meanwhile clients produce, consume, commit and run transactions, and an
  *    admin client reassigns partitions and creates and deletes topics.
- * 3. All faults are repaired, and the replicas get back in sync.
+ * 3. All faults are repaired, the replicas get back in sync, and the coordinator completes every prepared transaction.
  * 4. All logs are read and compared.
  *
  * With `hasOutages`, step 2 has tolerable outages and a staggered one (outages.ts) instead of faults, and a severe outage follows step 4.
@@ -29,7 +29,14 @@ import { configureShareGroups, runShareMembers } from './share-members.ts';
 import { NO_SHARE_COUNTS, SHARE_GROUPS, type ShareCounts, ShareWatch } from './share-watch.ts';
 import { SimulatedCluster } from './simulated-cluster.ts';
 import { SimulatedNetwork } from './simulated-network.ts';
-import { runTransactions, runTwin, type TransactionsOptions, takeOver } from './transactions.ts';
+import {
+  HANGING_PREFIX,
+  runHangingProducers,
+  runTransactions,
+  runTwin,
+  type TransactionsOptions,
+  takeOver,
+} from './transactions.ts';
 import { Violation } from './violation.ts';
 import { Life, VirtualTime } from './virtual-time.ts';
 import { Watch } from './watch.ts';
@@ -45,6 +52,8 @@ export interface SimulationResult {
     readonly acknowledgedCommits: number;
     readonly committedTransactions: number;
     readonly abortedTransactions: number;
+    /** The transactions of hanging producers that the coordinator aborted by itself. */
+    readonly timedOutTransactions: number;
     readonly requestsThatCameTwice: number;
     readonly groupGenerations: number;
     readonly voterChanges: number;
@@ -72,6 +81,10 @@ const OUTAGE_VALUE_SIZE = 200;
 const START_MS_MAX = 60_000;
 /** How long the cluster may take to get back in sync after the faults end. */
 const PEACE_MS_MAX = 120_000;
+/** This covers a hanging producer's timeout and the coordinator's next check, on a clock that runs at half speed. */
+const TIMING_OUT_MS = 7000;
+/** How long a healthy cluster may take to write the markers of its prepared transactions. */
+const PREPARED_MS_MAX = 5000;
 const TWIN_PAUSE_MS_MAX = 30_000;
 const CLIENT_HOST_COUNT = 10;
 const MEMBER_HOSTS = [11, 12, 13];
@@ -81,6 +94,7 @@ const LOG_KEEPER_HOST = 16;
 /** Each group gets three, which is more than the topic has partitions, so that members compete for records. */
 const SHARE_MEMBER_HOSTS = [17, 18, 19, 20, 21, 22];
 const RECONFIGURER_HOST = 23;
+const HANGING_HOST = 24;
 const hostOfClient = (index: number): string => `10.0.1.${index}`;
 /**
  * The clients whose requests must not be duplicated, or arrive long after they were retried, as on a lossy network. A late commit would
@@ -88,7 +102,7 @@ const hostOfClient = (index: number): string => `10.0.1.${index}`;
  * transaction. Kafka behaves the same. A repeated request of a share member could release its records without its knowledge.
  */
 const PUNCTUAL: ReadonlySet<string> = new Set(
-  [5, 6, 7, 8, ...MEMBER_HOSTS, QUORUM_ADMINISTRATOR_HOST, ...SHARE_MEMBER_HOSTS].map(hostOfClient),
+  [5, 6, 7, 8, ...MEMBER_HOSTS, QUORUM_ADMINISTRATOR_HOST, ...SHARE_MEMBER_HOSTS, HANGING_HOST].map(hostOfClient),
 );
 
 export async function simulate(options: SimulationOptions): Promise<SimulationResult> {
@@ -118,6 +132,7 @@ class World {
   #shares: ShareWatch | null = null;
   #losses: LossWatch | null = null;
   #shareMemberCount = 0;
+  #timedOutCount = 0;
   #tracedStates = '';
   #clientFailure: unknown = null;
   #votersAreBusy = false;
@@ -204,12 +219,7 @@ class World {
     }
     isPeaceful = true;
     await this.#until('all is in sync', PEACE_MS_MAX, () => working === 0 && this.#watch.isSettled);
-    let isTakenOver = false;
-    const twin = { ...this.#transactional(1, 1), stopped: () => true };
-    this.#background(takeOver(this.#client(TAKING_OVER_HOST), twin), () => {
-      isTakenOver = true;
-    });
-    await this.#until('the last transactions are ended', PEACE_MS_MAX, () => isTakenOver && this.#watch.isSettled);
+    await this.#endTransactions();
     const endOffsetOf = (log: string) => this.#watch.committedEndOffset(log);
     await this.#until('the share groups are drained', PEACE_MS_MAX, () => this.#shares?.isDrained(endOffsetOf) ?? true);
     isDrained = true;
@@ -232,6 +242,27 @@ class World {
     this.#faults.begin();
     await this.#until('the faults are over', this.#faultyMs + 1, () => this.#time.nowMs >= endMs);
     this.#faults.end();
+  }
+
+  /** The coordinator must first finish what it can without a client. Only then are the open transactions taken over. */
+  async #endTransactions(): Promise<void> {
+    const { transactions } = this.#watch;
+    const isHanging = (transactionalId: string) => transactionalId.startsWith(HANGING_PREFIX);
+    const hanging = () => transactions.idsIn('Ongoing').filter(isHanging);
+    const endMs = this.#time.nowMs + TIMING_OUT_MS;
+    await this.#until('the timeouts have passed', PEACE_MS_MAX, () => hanging().length === 0 || this.nowMs >= endMs);
+
+    const isNonePrepared = () => transactions.idsIn('PrepareCommit', 'PrepareAbort').length === 0;
+    await this.#until('no transaction is prepared', PREPARED_MS_MAX, isNonePrepared);
+    this.#timedOutCount = transactions.idsIn('CompleteAbort').filter(isHanging).length;
+
+    const twin = { ...this.#transactional(1, 1), stopped: () => true };
+    const areTakenOver = this.#allInBackground(
+      [twin.transactionalId, ...hanging()].map((transactionalId) =>
+        takeOver(this.#client(TAKING_OVER_HOST), { ...twin, transactionalId }),
+      ),
+    );
+    await this.#until('the last transactions are ended', PEACE_MS_MAX, () => areTakenOver() && this.#watch.isSettled);
   }
 
   async #runSevereOutage(outages: Outages): Promise<void> {
@@ -328,6 +359,7 @@ class World {
       runTransactions(this.#client(7), transactional(1, 1)),
       this.#twins(8, (count) => ({ ...transactional(1, 1), name: `t1-twin${count}` }), isOver),
       runTransactions(this.#client(9), transactional(2, 2)),
+      runHangingProducers(this.#client(HANGING_HOST), isOver),
       runAdministrator(this.#client(10), this.#cluster.nodeIds, isOver),
       ...(this.#shape.logsChange ? [runLogKeeper(this.#client(LOG_KEEPER_HOST), this.#cluster.dataPaths, isOver)] : []),
       ...(this.#shape.votersChange ? [this.#quorumAdministrator(isOver)] : []),
@@ -397,6 +429,7 @@ class World {
         acknowledgedCommits: commits.length,
         committedTransactions: countOf('committed'),
         abortedTransactions: countOf('aborted'),
+        timedOutTransactions: this.#timedOutCount,
         requestsThatCameTwice: this.#network.duplicateCount,
         groupGenerations: this.#watch.generationCount,
         voterChanges: this.#watch.voterChanges,

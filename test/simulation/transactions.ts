@@ -1,7 +1,8 @@
 /**
  * Transactional producers, which commit or abort records in several partitions together with a group offset. One uses the protocol before
  * KIP-890 part 2 (separate requests add partitions and offsets, and the epoch is not bumped), and one uses the newer protocol. A twin
- * occasionally takes over a transactional id, which fences the other producer, and may leave its transaction open.
+ * occasionally takes over a transactional id, which fences the other producer, and may leave its transaction open. Other producers hang
+ * after AddOffsetsToTxn and never return, as librdkafka can (librdkafka#5511), so only the timeout ends their transactions.
  */
 import { type ErrorName, errorName } from '../../src/wire/errors.ts';
 import type { Exchange, SendOptions } from '../../src/wire/node-client.ts';
@@ -25,7 +26,12 @@ export interface TransactionsOptions {
   readonly stopped: () => boolean;
 }
 
+export const HANGING_PREFIX = 'hanging-';
+
 const TRANSACTION_TIMEOUT_MS = 10_000;
+/** It is short, so that many of these transactions time out during the faults. */
+const HANGING_TIMEOUT_MS = 2000;
+const HANGING_PAUSE_MS_MAX = 8000;
 const PRODUCE_TIMEOUT_MS = 1000;
 /** The errors that a fenced or timed-out transaction may get. */
 const ENDINGS: ReadonlySet<ErrorName> = new Set<ErrorName>([
@@ -56,8 +62,19 @@ export async function runTwin(options: ClientOptions, transactions: Transactions
   client.close();
 }
 
+/** Each producer has its own transactional id, so no later request helps its coordinator along. The last one starts after the faults. */
+export async function runHangingProducers(options: ClientOptions, stopped: () => boolean): Promise<void> {
+  const client = new Client(options);
+  for (let count = 0, isLast = false; !isLast; count++) {
+    await client.think(options.random.nextInt(HANGING_PAUSE_MS_MAX));
+    isLast = stopped();
+    const name = `${HANGING_PREFIX}${count}`;
+    await new TransactionalProducer(client, { transactionalId: name, name, protocol: 1, stopped }).hang();
+  }
+}
+
 /**
- * Ends any transaction that a twin left open. The coordinator times it out by its wall clock, so, like Kafka's, it waits for as long as
+ * Ends any transaction that was left open. The coordinator times it out by its wall clock, so, like Kafka's, it waits for as long as
  * that clock is behind the one that recorded the start.
  */
 export async function takeOver(options: ClientOptions, transactions: TransactionsOptions): Promise<void> {
@@ -102,18 +119,31 @@ class TransactionalProducer {
     }
   }
 
+  async hang(): Promise<void> {
+    const { transactionalId } = this.#options;
+    const transaction: Transaction = { transactionalId, values: [], committedOffset: null, outcome: 'aborted' };
+    this.client.options.history.transactions.push(transaction);
+    try {
+      this.#producer = await this.#init(HANGING_TIMEOUT_MS);
+      await this.#produce(transaction);
+      await this.#addOffsets();
+    } catch (error) {
+      if (!(error instanceof Fenced)) throw error;
+    }
+  }
+
   async takeOver(): Promise<void> {
     this.#producer = await this.#init();
   }
 
-  async #init(): Promise<{ producerId: number; producerEpoch: number }> {
+  async #init(transactionTimeoutMs = TRANSACTION_TIMEOUT_MS): Promise<{ producerId: number; producerEpoch: number }> {
     const { transactionalId } = this.#options;
     this.#sequences.clear();
     const { answer } = await this.#askCoordinator(
       { request: initProducerIdRequest, response: initProducerIdResponse },
       {
         versions: { min: 4, max: 4 },
-        body: { transactionalId, transactionTimeoutMs: TRANSACTION_TIMEOUT_MS },
+        body: { transactionalId, transactionTimeoutMs },
       },
       ({ errorCode }) => errorCode,
     );
@@ -179,16 +209,19 @@ class TransactionalProducer {
     this.#added.add(partition);
   }
 
+  async #addOffsets(): Promise<void> {
+    const { transactionalId } = this.#options;
+    await this.#askCoordinator(
+      { request: addOffsetsToTxnRequest, response: addOffsetsToTxnResponse },
+      { versions: { min: 3, max: 3 }, body: { transactionalId, ...this.#producer!, groupId: transactionalId } },
+      ({ errorCode }) => errorCode,
+    );
+  }
+
   async #commitOffset(transaction: Transaction): Promise<void> {
     const { protocol, transactionalId } = this.#options;
     const group = transactionalId;
-    if (protocol === 1) {
-      await this.#askCoordinator(
-        { request: addOffsetsToTxnRequest, response: addOffsetsToTxnResponse },
-        { versions: { min: 3, max: 3 }, body: { transactionalId, ...this.#producer!, groupId: group } },
-        ({ errorCode }) => errorCode,
-      );
-    }
+    if (protocol === 1) await this.#addOffsets();
     const committedOffset = this.client.options.history.transactionOffsetCount++;
     const version = protocol === 1 ? 3 : 5;
     const { error } = await this.client.askCoordinator(

@@ -35,13 +35,16 @@ import { InSyncWatch } from './in-sync-watch.ts';
 import { MetadataWatch, type PartitionModel } from './metadata-watch.ts';
 import { CONTROLLER_IDS, type RunningNode, type SimulatedCluster } from './simulated-cluster.ts';
 import { storedBatches } from './stored-records.ts';
+import { TransactionWatch } from './transaction-watch.ts';
 import { Violation } from './violation.ts';
 import { nameOf, VoterWatch } from './voter-watch.ts';
 
 const OFFSETS_TOPIC = '__consumer_offsets';
+const TRANSACTIONS_TOPIC = '__transaction_state';
 const CHECKS_PER_AUDIT = 1000;
 
 export class Watch {
+  readonly transactions = new TransactionWatch();
   readonly #cluster: SimulatedCluster;
   readonly #history: History;
   readonly #metadata: MetadataWatch;
@@ -327,6 +330,8 @@ export class Watch {
         this.#committedOffset(key, value);
         this.#group.read(key, value);
       }
+    } else if (log.startsWith(TRANSACTIONS_TOPIC)) {
+      for (const { key, value } of readRecords(batch)) this.transactions.read(key!, value);
     }
   }
 
