@@ -43,6 +43,7 @@ export const OWNERS = {
   'test/compat/readme/migrating.test.ts': 'mixed-clusters',
   'test/compat/readme/': 'manual',
   'test/compat/release-command.test.ts': 'platforms',
+  'test/compat/released/1038990e.test.ts': 'later-releases',
   'test/compat/released/1da28da8.test.ts': 'later-releases',
   'test/compat/released/35aa0e6.test.ts': 'later-releases',
   'test/compat/released/3a1a47ae.test.ts': 'later-releases',

@@ -201,7 +201,7 @@ export const DIFFERENCES: readonly Difference[] = [
       'The test compares all warnings, and another one now says that its certificate lacks the advertised address.',
   },
   {
-    file: '3a1a47ae:docs/start/test-frameworks.md, program 2',
+    file: '1038990e:docs/start/test-frameworks.md, program 2',
     test: 'program 2',
     error: /for 1 record in topic "orders", but found none.*topic ordres was created/s,
     reason: 'This is no difference. The example misspells a topic on purpose, to show what a failure prints.',
