@@ -139,6 +139,8 @@ export class BrokerCoordinators {
       brokerId: options.config.nodeId,
       remote: new RemoteMarkers(peers),
       image,
+      clock: options.clock,
+      logger: options.events.limitedLogger('coordinator'),
     });
     this.transactions = this.#newTransactions();
   }

@@ -1,4 +1,5 @@
 /** Sends transaction markers to the brokers that lead their partitions. */
+import { errorMessage } from '../base/error-text.ts';
 import type { TransactionEnd } from '../coordinator/shard.ts';
 import { type ErrorName, errorName } from '../wire/errors.ts';
 import {
@@ -17,6 +18,7 @@ interface Marker {
 
 export class RemoteMarkers {
   readonly #peers: Pick<BrokerPeers, 'clientOf'>;
+  readonly #networkErrors = new Map<number, string>();
   readonly #requests = new CoalescedRequests<Marker, ErrorName>({
     // One producer can have two pending markers: this broker may be re-elected as coordinator while a marker from its
     // earlier epoch is still pending. Responses identify markers only by producer id, so the two are sent separately.
@@ -39,11 +41,19 @@ export class RemoteMarkers {
     return this.#requests.send(leaderId, { topic, partition, end });
   }
 
+  /** Returns the reason for the latest NETWORK_EXCEPTION with this leader. */
+  networkErrorOf(leaderId: number): string | undefined {
+    return this.#networkErrors.get(leaderId);
+  }
+
   async #send(leaderId: number, markers: readonly Marker[]): Promise<(marker: Marker) => ErrorName> {
     const client = this.#peers.clientOf(leaderId, 'markers');
     if (client === null) return () => 'NOT_LEADER_OR_FOLLOWER';
     const exchange = { request: writeTxnMarkersRequest, response: writeTxnMarkersResponse };
-    const { body } = await client.send(exchange, { body: { markers: byEnd(markers) } });
+    const { body } = await client.send(exchange, { body: { markers: byEnd(markers) } }).catch((error: unknown) => {
+      this.#networkErrors.set(leaderId, errorMessage(error));
+      throw error;
+    });
     const errors = errorsOf(body);
     return ({ topic, partition, end }) => errors.get(keyOf(end.producerId, topic, partition)) ?? 'UNKNOWN_SERVER_ERROR';
   }

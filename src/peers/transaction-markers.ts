@@ -4,6 +4,9 @@
  * the transaction's offsets.
  */
 
+import type { Clock } from '../base/clock.ts';
+import type { Logger } from '../base/logger.ts';
+import { RETRY_WARNING_MS, RetryWatch } from '../base/retry-watch.ts';
 import type { TopicPartition } from '../base/topic-partition.ts';
 import type { GroupCoordinatorEvents } from '../coordinator/group/group-coordinator.ts';
 import type { TransactionEnd } from '../coordinator/shard.ts';
@@ -19,12 +22,17 @@ export interface TransactionMarkersOptions {
   readonly partitions: Pick<HostedPartitions, 'endTransaction'>;
   readonly brokerId: number;
   /** Sends a marker to another broker. */
-  readonly remote: Pick<RemoteMarkers, 'endTransaction'>;
+  readonly remote: Pick<RemoteMarkers, 'endTransaction' | 'networkErrorOf'>;
   readonly image: () => MetadataImage;
+  readonly clock: Clock;
+  readonly logger: Logger;
 }
 
 export class TransactionMarkers implements MarkerWriter {
   readonly #options: TransactionMarkersOptions;
+  readonly #retries = new RetryWatch();
+  /** When each transaction's first marker failed. All of its markers begin together, and are retried until written. */
+  readonly #failingSinceMs = new WeakMap<TransactionEnd, number>();
 
   constructor(options: TransactionMarkersOptions) {
     this.#options = options;
@@ -47,26 +55,34 @@ export class TransactionMarkers implements MarkerWriter {
   }
 
   async write(partition: TopicPartition, end: TransactionEnd): Promise<MarkerResult> {
-    const error = await this.#end(partition, end);
-    switch (error) {
-      case 'NONE':
-        return 'written';
-      case 'INVALID_PRODUCER_EPOCH':
-      case 'TRANSACTION_COORDINATOR_FENCED':
-        return 'fenced';
-      case 'UNKNOWN_TOPIC_OR_PARTITION':
-        // If the partition exists in the metadata, its leader may not have opened it yet, so the marker is retried.
-        return this.#exists(partition) ? 'retry' : 'gone';
-      default:
-        return 'retry';
-    }
+    const { image, brokerId, remote } = this.#options;
+    const leaderId =
+      image().topicsByName.get(partition.topic)?.partitions.get(partition.partition)?.leader ?? NO_LEADER;
+    const isRemote = leaderId !== brokerId && leaderId !== NO_LEADER;
+    const error = await (isRemote
+      ? remote.endTransaction(leaderId, partition, end)
+      : this.endTransaction(partition, end));
+
+    if (error === 'NONE') return 'written';
+    if (error === 'INVALID_PRODUCER_EPOCH' || error === 'TRANSACTION_COORDINATOR_FENCED') return 'fenced';
+    // If the partition exists in the metadata, its leader may not have opened it yet, so the marker is retried.
+    if (error === 'UNKNOWN_TOPIC_OR_PARTITION' && !this.#exists(partition)) return 'gone';
+    this.#failed({ ...partition, leaderId }, end, leaderId === NO_LEADER ? 'LEADER_NOT_AVAILABLE' : error);
+    return 'retry';
   }
 
-  #end(partition: TopicPartition, end: TransactionEnd): Promise<ErrorName> {
-    const { image, brokerId, remote } = this.#options;
-    const leader = image().topicsByName.get(partition.topic)?.partitions.get(partition.partition)?.leader ?? NO_LEADER;
-    if (leader === brokerId || leader === NO_LEADER) return this.endTransaction(partition, end);
-    return remote.endTransaction(leader, partition, end);
+  #failed(target: TopicPartition & { readonly leaderId: number }, end: TransactionEnd, error: ErrorName): void {
+    const { clock, logger, remote } = this.#options;
+    const nowMs = clock.monotonicMs();
+    const sinceMs = this.#failingSinceMs.get(end) ?? nowMs;
+    this.#failingSinceMs.set(end, sinceMs);
+    if (!this.#retries.shouldWarn(`${target.leaderId} ${error}`, { sinceMs, nowMs })) return;
+
+    logger.warn(`writing a transaction marker has failed for ${RETRY_WARNING_MS / 1000} s; still retrying`, {
+      ...target,
+      producerId: end.producerId,
+      error: (error === 'NETWORK_EXCEPTION' ? remote.networkErrorOf(target.leaderId) : undefined) ?? error,
+    });
   }
 
   #exists({ topic, partition }: TopicPartition): boolean {

@@ -11,8 +11,10 @@
  * A partition that the leader's session already has at its current position is idle, and costs nothing until it changes.
  */
 import type { Clock, Timer, TimerHandle } from '../base/clock.ts';
+import { errorMessage } from '../base/error-text.ts';
 import type { BrokerEpoch, LeaderEpoch, Offset } from '../base/flavor.ts';
 import type { Logger } from '../base/logger.ts';
+import { RETRY_WARNING_MS, RetryWatch } from '../base/retry-watch.ts';
 import type { SliceBudget } from '../base/steps.ts';
 import type { Appended } from '../log/log-types.ts';
 import { isPostponed } from '../log/storage-error.ts';
@@ -68,6 +70,8 @@ interface Followed {
   notBeforeMs: number;
   /** The latest backoff after an error of `LEADER_IS_BEHIND`. Backing off gives a new leader time to learn of its election. */
   epochBackoffMs: number;
+  /** The monotonic time since which every response for the partition has failed, or null if the last one did not. */
+  failingSinceMs: number | null;
   /** Set once OFFSET_MOVED_TO_TIERED_STORAGE has been logged. */
   isBehindLocalLog?: true;
   /**
@@ -128,6 +132,9 @@ export class ReplicaFetcher {
   readonly #active = new Set<Followed>();
   /** The partitions that the next request must remove from the leader's session. */
   readonly #left = new Map<string, FollowedPosition>();
+  readonly #retries = new RetryWatch();
+  /** The monotonic time since which every request has failed as a whole, or null if the last one did not. */
+  #failingSinceMs: number | null = null;
   #savesInFlight = 0;
   /** Whether the fetch in flight may be waiting on the leader. */
   #isParked = false;
@@ -163,6 +170,7 @@ export class ReplicaFetcher {
       leaderEpoch: partition.leaderEpoch,
       notBeforeMs: 0,
       epochBackoffMs: 0,
+      failingSinceMs: null,
       requested: null,
       savingLogStartOffset: -1,
     };
@@ -357,10 +365,7 @@ export class ReplicaFetcher {
       response = body;
     } catch (error) {
       this.#session.failed();
-      if (!this.#closed) {
-        const { leaderId, logger } = this.#options;
-        logger.debug('fetch request to the leader failed; retrying', { leaderId, error: String(error) });
-      }
+      if (!this.#closed) this.#requestFailed(errorMessage(error));
       return false;
     } finally {
       this.#isParked = false;
@@ -372,11 +377,26 @@ export class ReplicaFetcher {
       const sessionLost = error === 'FETCH_SESSION_ID_NOT_FOUND' || error === 'INVALID_FETCH_SESSION_EPOCH';
       if (sessionLost || error === 'FETCH_SESSION_TOPIC_ID_ERROR') this.#session.unknown();
       else this.#session.failed();
+      this.#requestFailed(error);
       return sessionLost;
     }
+    this.#failingSinceMs = null;
     this.#session.responded(response.sessionId);
     await this.#applyResponse(response);
     return true;
+  }
+
+  #requestFailed(error: string): void {
+    const { leaderId, clock, logger } = this.#options;
+    logger.debug('fetch request to the leader failed; retrying', { leaderId, error });
+
+    const nowMs = clock.monotonicMs();
+    this.#failingSinceMs ??= nowMs;
+    if (!this.#retries.shouldWarn('request', { sinceMs: this.#failingSinceMs, nowMs })) return;
+    logger.warn(`fetches from a leader have failed for ${RETRY_WARNING_MS / 1000} s; still retrying`, {
+      leaderId,
+      error,
+    });
   }
 
   #request({ positions, forgotten, waitMaxMs }: Changes, apiVersion: number): InputOf<typeof fetchRequest> {
@@ -473,6 +493,7 @@ export class ReplicaFetcher {
       this.#options.throttle.copied(partition, records.length);
       if (appended.kind === 'appended') written = this.#written(followed, appended);
     }
+    followed.failingSinceMs = null;
     partition.leaderOffsets({ highWatermark: data.highWatermark, logStartOffset: data.logStartOffset });
     return written;
   }
@@ -591,10 +612,20 @@ export class ReplicaFetcher {
       followed.epochBackoffMs = Math.min(backoffMs, Math.max(EPOCH_BACKOFF_MS, 2 * followed.epochBackoffMs));
       pauseMs = followed.epochBackoffMs;
     }
-    followed.notBeforeMs = this.#options.clock.monotonicMs() + pauseMs;
+    const { clock, logger, leaderId } = this.#options;
+    const nowMs = clock.monotonicMs();
+    followed.notBeforeMs = nowMs + pauseMs;
     followed.activate();
-    const { logger, leaderId } = this.#options;
-    logger.debug('failed to replicate a partition; backing off', { ...nameOf(followed.partition), leaderId, error });
+
+    const fields = { ...nameOf(followed.partition), leaderId, error };
+    logger.debug('failed to replicate a partition; backing off', fields);
+    followed.failingSinceMs ??= nowMs;
+    if (!this.#retries.shouldWarn(error, { sinceMs: followed.failingSinceMs, nowMs })) return;
+    const failingPartitions = [...this.#active].filter(({ failingSinceMs }) => failingSinceMs !== null).length;
+    logger.warn(`fetches of a partition have failed for ${RETRY_WARNING_MS / 1000} s; still retrying`, {
+      ...fields,
+      failingPartitions,
+    });
   }
 }
 

@@ -143,6 +143,8 @@ export class World {
         brokerId: 1,
         remote,
         image: () => theImage,
+        clock: time,
+        logger: common.logger,
       }),
     });
     this.#verification = new ProduceVerification({

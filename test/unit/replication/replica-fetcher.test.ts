@@ -26,6 +26,7 @@ class Pair {
   readonly isrs: (readonly number[])[] = [];
   /** The port of each connection that was opened to a leader. */
   readonly dialled: number[] = [];
+  readonly warnings: object[] = [];
   readonly fetchers: ReplicaFetchers;
   leaderPort: number | null = 9092;
   fetchersPerLeader = 1;
@@ -65,7 +66,7 @@ class Pair {
       clock: { nowMs: () => this.follower.time.nowMs(), monotonicMs: () => this.follower.time.nowMs() },
       timer: { schedule: (delayMs, action) => this.follower.time.schedule(delayMs, action) },
       timeBudget,
-      logger: silentLogger,
+      logger: { ...silentLogger, warn: (_message, fields) => this.warnings.push(fields) },
       storageFailed: (error) => {
         throw error;
       },
@@ -714,5 +715,41 @@ describe('a follower with one record in each of the epochs 0, 2 and 2', () => {
   test('ignores the offsets of a response whose records it cannot append', async () => {
     const log = await logAfter([fetched({ records: newBatch(1), highWatermark: 3, logStartOffset: 2 })]);
     expect([log.logStartOffset, pair.followerPartition.highWatermark]).toEqual([0, 0]);
+  });
+});
+
+describe('fetches that keep failing', () => {
+  const partitionsWith = (error: string) => ({
+    errorCode: 0,
+    sessionId: 7,
+    responses: [{ topicId, partitions: [answered({ error, highWatermark: 0, logStartOffset: 0, records: null })] }],
+  });
+
+  test.each([
+    [() => Promise.reject(new Error('ENOTFOUND laptop')), { error: 'ENOTFOUND laptop' }],
+    [() => ({ errorCode: errorCode('CLUSTER_AUTHORIZATION_FAILED') }), { error: 'CLUSTER_AUTHORIZATION_FAILED' }],
+    [
+      () => partitionsWith('KAFKA_STORAGE_ERROR'),
+      { topic: 't', partition: 0, error: 'KAFKA_STORAGE_ERROR', failingPartitions: 1 },
+    ],
+  ])('give one warning after 30 s, and another only after a success: %#', async (fail, fields) => {
+    let successes = 0;
+    const send = async () => ({ apiVersion: 17, body: await (successes-- > 0 ? partitionsWith('NONE') : fail()) });
+    pair = new Pair({ client: { send, close: () => undefined } });
+    const warningsAfter = async (seconds: number) => {
+      for (let step = 0; step < seconds * 10; step++) {
+        await allSettled();
+        pair.follower.time.advance(100);
+      }
+      return pair.warnings.length;
+    };
+    pair.state({ partitionEpoch: 1 });
+
+    expect(await warningsAfter(29)).toBe(0);
+    successes = 1;
+    expect([await warningsAfter(29), await warningsAfter(5), await warningsAfter(70)]).toEqual([0, 1, 1]);
+    successes = 1;
+    expect([await warningsAfter(29), await warningsAfter(5)]).toEqual([1, 2]);
+    expect(pair.warnings[0]).toEqual({ leaderId: LEADER, ...fields });
   });
 });
