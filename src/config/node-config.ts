@@ -90,6 +90,8 @@ export interface BoundListener extends Listener {
   readonly bindAddresses: readonly string[];
   /** The address to bind if the listener's host is not an address of this machine. */
   readonly fallbackAddress?: string | undefined;
+  /** Whether ::1 is bound too, as an alias of 127.0.0.1. */
+  readonly hasLoopbackAlias?: boolean;
 }
 
 export class NodeConfig extends BrokerSettings {

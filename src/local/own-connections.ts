@@ -50,6 +50,8 @@ export class OwnConnections {
 
   readonly has = (connection: ConnectionContext): boolean => {
     if (this.#recognized.has(connection)) return true;
+    // On ::1, another program can have the same ports as a node has on 127.0.0.1.
+    if (connection.isAliased) return false;
     const { clientAddress, clientPort, localHost, localPort } = connection;
     const key = keyOf({ host: clientAddress, port: clientPort }, { host: localHost, port: localPort });
     if (!this.#open.has(key)) return false;

@@ -43,6 +43,11 @@ export interface ListenerOptions {
   readonly addresses: readonly string[];
   /** The address to bind instead if the first address does not resolve or does not belong to this machine. */
   readonly fallbackAddress?: string | undefined;
+  /**
+   * Whether to bind ::1 too, if that is possible. A connection there counts as one from and to 127.0.0.1, so that no
+   * ACL or limit for that address can be avoided.
+   */
+  readonly hasLoopbackAlias?: boolean | undefined;
   /** With 0, the kernel picks a port, which is then used for all addresses. */
   readonly port: number;
 }
@@ -265,6 +270,14 @@ export class SocketServer {
           addresses.push(address);
           port = server.port;
         }
+        if (listener.hasLoopbackAlias) {
+          const alias = await this.#listen(listener, { host: '::1', port }, connected).catch((error: unknown) => {
+            if (wantedPort === 0 && attempt < FREE_PORT_ATTEMPTS && isInUse(error)) throw error;
+            this.#options.logger.debug(`listener ${listener.name}: skipping ::1`, { error: errorMessage(error) });
+            return null;
+          });
+          if (alias !== null) servers.push(alias);
+        }
       } catch (error) {
         await closeAll(servers);
         // The port that the kernel picked for one address may be in use on the next address, so retry with a new port.
@@ -344,7 +357,8 @@ export class SocketServer {
       discard(socket);
       return;
     }
-    const clientAddress = plainAddress(socket.remoteAddress);
+    const isAliased = listener.hasLoopbackAlias === true && socket.localAddress === '::1';
+    const clientAddress = isAliased ? '127.0.0.1' : plainAddress(socket.remoteAddress);
     const refusal = this.#options.limits.admit(listener.name, clientAddress);
     if (refusal !== null) {
       this.#options.logger.warn(`refusing a connection: ${refusal.reason}`, {
@@ -354,7 +368,7 @@ export class SocketServer {
       this.#refuse(socket, refusal.delayMs);
       return;
     }
-    const localHost = plainAddress(socket.localAddress);
+    const localHost = isAliased ? '127.0.0.1' : plainAddress(socket.localAddress);
     const localPort = socket.localPort ?? 0;
     const clientPort = socket.remotePort ?? 0;
     const peer: ConnectionContext = {
@@ -366,6 +380,7 @@ export class SocketServer {
       clientPort,
       localHost,
       localPort,
+      isAliased,
       clientId: undefined,
       clientSoftwareName: 'unknown',
       clientSoftwareVersion: 'unknown',

@@ -64,6 +64,17 @@ export class NodeAddresses {
     return this.#config.profile === 'developer' && !this.#config.advertisedListenersConfigured && !this.#hasOwnKeytab;
   }
 
+  /** The broker listeners to bind. One with TLS may send its clients to `localhost`, which many resolve to ::1 first. */
+  get brokerListeners(): NodeConfig['listeners'] {
+    const { listeners, brokerListeners } = this.#config;
+    return brokerListeners.map((listener) => {
+      const { host, port, securityProtocol } = listener;
+      const mayAdvertiseLocalhost = host === '0.0.0.0' && usesTls(securityProtocol) && this.advertisesDialledAddress;
+      const sharesPort = port !== 0 && listeners.some((other) => other !== listener && other.port === port);
+      return { ...listener, hasLoopbackAlias: mayAdvertiseLocalhost && !sharesPort };
+    });
+  }
+
   dialledHostRule(): MetadataView['dialledHost'] {
     if (!this.advertisesDialledAddress) return null;
     const secured = this.#config.brokerListeners.filter(

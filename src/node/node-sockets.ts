@@ -73,13 +73,16 @@ export class NodeSockets {
       platform.clock,
     );
     const server = new SocketServer({
-      listeners: listeners.map(({ name, securityProtocol, bindAddresses, fallbackAddress, port }) => ({
-        name,
-        securityProtocol,
-        addresses: bindAddresses.length === 0 ? [''] : bindAddresses,
-        fallbackAddress,
-        port,
-      })),
+      listeners: listeners.map(
+        ({ name, securityProtocol, bindAddresses, fallbackAddress, hasLoopbackAlias, port }) => ({
+          name,
+          securityProtocol,
+          addresses: bindAddresses.length === 0 ? [''] : bindAddresses,
+          fallbackAddress,
+          hasLoopbackAlias,
+          port,
+        }),
+      ),
       frameSizeMax: config.number('socket.request.max.bytes'),
       connectionsMaxIdleMs: config.number('connections.max.idle.ms'),
       limits,

@@ -35,6 +35,8 @@ export interface ConnectionContext {
   /** The local address and port that the client connected to. */
   readonly localHost: string;
   readonly localPort: number;
+  /** True if the connection arrived on ::1, although both of its addresses are given as 127.0.0.1. */
+  readonly isAliased?: boolean;
   /** The client ID of the latest request. It is undefined before the first request, and on an HTTP connection. */
   clientId?: string | null | undefined;
   /** Set by ApiVersions v3+ (KIP-511). */
