@@ -29,6 +29,7 @@ export const OWNERS = {
   'test/compat/java/comparison.test.ts': 'core',
   'test/compat/java/damaged-copy.test.ts': 'mixed-clusters',
   'test/compat/java/handover.test.ts': 'mixed-clusters',
+  'test/compat/java/joined-cluster.test.ts': 'mixed-clusters',
   'test/compat/java/mixed-cluster.test.ts': 'mixed-clusters',
   'test/compat/java/streams.test.ts': 'mixed-clusters',
   'test/compat/java/': 'java-clients',

@@ -29,7 +29,7 @@ const PARTS = {
     'coordinator/(group/share/share-(group-offsets|state-driver|commands)|share-state/(log-pruning|share-state|commands))',
     'coordinator/group/streams/description/streams-descriptions',
     'share-delivery/(share-(delivery|events|sessions)|dead-letter/dead-letter-writer)',
-    'base/re2.*',
+    'base/(re2.*|retry-watch)',
     'log/log-(reader|reads|validator)',
     'net/(connection|frame-decoder|http-connection)',
     'node/(broker-apis|broker-coordinators|dead-letter-parts|share-state-parts|settings/.*(group|share).*)',
@@ -163,6 +163,7 @@ const PARTS = {
   cluster: [
     'local/(local-cluster|local-broker|lasting-refusal|cluster-.*|embedded-links|own-connections|pausable-platform)',
     'net/(free-ports|severable-network|node-connection)',
+    'node/local-peers',
     'raft/raft-wire',
     'replication/replica-fetcher',
   ],

@@ -141,6 +141,11 @@ export function isWildcardAddress(host: string): boolean {
   return host === '' || host === '0.0.0.0' || host === '::';
 }
 
+/** Whether a certificate can hold this name. Some systems allow arbitrary text as the machine's name. */
+export function isHostName(name: string): boolean {
+  return /^[\w.-]+$/.test(name) && URL.canParse(`http://${name}`);
+}
+
 /** `host:port`, with brackets around an IPv6 address. */
 export function formatEndpoint({ host, port }: Endpoint): string {
   return host.includes(':') ? `[${host}]:${port}` : `${host}:${port}`;

@@ -1,7 +1,7 @@
 /** The certificate authority and the broker certificate of `--tls`. The brokers of a cluster share both. */
 import type { X509Certificate } from 'node:crypto';
 import { errorMessage } from '../base/error-text.ts';
-import { isWildcardAddress } from '../config/listeners.ts';
+import { isHostName, isWildcardAddress } from '../config/listeners.ts';
 import { OWNER_ONLY, readTextIfPresent, WORLD_READABLE } from '../io/private-files.ts';
 import { StartError } from '../node/public-errors.ts';
 import { BROKER_KEY_STORE_FILE, CA_CERTIFICATE_FILE, CA_KEY_FILE } from '../quorum/directory-contents.ts';
@@ -106,8 +106,7 @@ export function certifiedNames(hosts: readonly string[]): string[] {
   const addresses = hosts.some(isWildcardAddress)
     ? Object.values(networkInterfaces()).flatMap((list = []) => list.map(({ address }) => address))
     : [];
-  // The machine's name is included only if it is a valid host name, because some systems allow arbitrary text.
-  const machine = [hostname()].filter((name) => /^[\w.-]+$/.test(name) && URL.canParse(`http://${name}`));
+  const machine = [hostname()].filter(isHostName);
   const names = ['localhost', '127.0.0.1', '::1', ...machine, ...hosts, ...addresses];
   return [...new Set(names.filter((name) => !isWildcardAddress(name)).map((name) => name.toLowerCase()))].sort();
 }

@@ -2,6 +2,7 @@
 
 import { Ages } from '../base/ages.ts';
 import type { Logger } from '../base/logger.ts';
+import { isWildcardAddress } from '../config/listeners.ts';
 import type { NodeConfig } from '../config/node-config.ts';
 import { REGISTRY_PORT, registrySettings } from '../config/registry-settings.ts';
 import type { FoundSources } from '../config/sources/origins.ts';
@@ -14,6 +15,7 @@ import { providerAccess } from '../io/regular-file.ts';
 import { NO_LEADER } from '../metadata/metadata-image.ts';
 import type { FreePorts } from '../net/free-ports.ts';
 import { LastingStates } from '../node/lasting-states.ts';
+import { onLoopback } from '../node/local-peers.ts';
 import { Node } from '../node/node.ts';
 import { newMemoryFileSystem } from '../node/node-storage.ts';
 import { type Platform, systemPlatform } from '../node/platform.ts';
@@ -93,6 +95,8 @@ export class LocalCluster implements BrokerControl {
   readonly #members: ReadonlyMap<number, Member>;
   readonly #ownConnections = new OwnConnections();
   readonly #openSocket = this.#ownConnections.track(systemPlatform.openSocket);
+  /** The brokers must agree on the machine's name, which can change while they run. */
+  readonly #machineName = systemPlatform.hostname();
   readonly #ages = new Ages();
   readonly #stopped = new AbortController();
   readonly #registryPorts: readonly number[];
@@ -140,10 +144,7 @@ export class LocalCluster implements BrokerControl {
       for (const { nodeId, broker } of cluster.#members.values()) {
         if (broker.node !== null) cluster.#registryUrls.set(nodeId, broker.node.schemaRegistryUrl);
       }
-      const first = cluster.#members.get(cluster.nodeIds[0]!)!;
-      await createTopicsAt({ host: options.host, port: first.port }, topics, cluster.#configOf(first), {
-        openSocket: cluster.#openSocket,
-      });
+      await cluster.#createTopics();
       if (from !== undefined) await directory.copyMarker.removeAfter(() => copySnapshot(cluster.links, from));
       await cluster.#loadSeeds();
       const members = [...cluster.#members.values()];
@@ -247,7 +248,7 @@ export class LocalCluster implements BrokerControl {
       lasting: new LastingStates(),
       broker: new LocalBroker({
         nodeId,
-        platform: { ...systemPlatform, openSocket: this.#openSocket },
+        platform: { ...systemPlatform, openSocket: this.#openSocket, hostname: () => this.#machineName },
         startNode: (platform, othersFailed) => this.#startNode(member, platform, othersFailed),
       }),
       quorum: null,
@@ -264,6 +265,17 @@ export class LocalCluster implements BrokerControl {
     await Promise.all(starts);
     if (failure.signal.aborted) throw failure.signal.reason;
     this.#hasStarted = true;
+  }
+
+  /** Connects to the first broker as the other brokers do. */
+  async #createTopics(): Promise<void> {
+    const { host, topics } = this.#options;
+    const first = this.#members.get(this.nodeIds[0]!)!;
+    const isWildcard = isWildcardAddress(host);
+    const address = { host: isWildcard ? this.#machineName : host, port: first.port };
+    await createTopicsAt(address, topics, this.#configOf(first), {
+      openSocket: (secured, events) => this.#openSocket(isWildcard ? onLoopback(secured) : secured, events),
+    });
   }
 
   async #loadSeeds(): Promise<void> {
@@ -313,6 +325,7 @@ export class LocalCluster implements BrokerControl {
       acls: this.#hasStarted ? [] : this.#options.acls,
       startup: this.#startup,
       embeddedCluster: () => this.links,
+      localNodeIds: this.nodeIds,
       ages: this.#ages,
       lasting: member.lasting,
       policies: policies ?? {},

@@ -33,6 +33,8 @@ export interface SocketAddress {
   readonly port: number;
   /** The connection is plaintext if this is omitted. */
   readonly tls?: ClientTls | undefined;
+  /** The host that TLS verifies in the certificate, if that is not `host`. */
+  readonly verifiedHost?: string | undefined;
 }
 
 export type NodeSocketFactory = (address: SocketAddress, events: SocketEvents) => NodeSocket;
@@ -41,11 +43,10 @@ export type NodeSocketFactory = (address: SocketAddress, events: SocketEvents) =
 export const TLS_SOCKET_CHANNEL = 'ottla.tls.socket';
 
 /** Opens a real TCP connection. */
-export const openNodeSocket: NodeSocketFactory = ({ host, port, tls }, events) => {
+export const openNodeSocket: NodeSocketFactory = (address, events) => {
+  const { host, port, tls } = address;
   const socket =
-    tls === undefined
-      ? connect({ host, port, lookup, noDelay: true, keepAlive: true })
-      : connectTls({ host, port }, tls);
+    tls === undefined ? connect({ host, port, lookup, noDelay: true, keepAlive: true }) : connectTls(address, tls);
   if (tls !== undefined) explainRefusal(socket, tls.context);
   if (tls !== undefined) channel(TLS_SOCKET_CHANNEL).publish({ socket });
   let failure: Error | null = null;
@@ -61,7 +62,7 @@ export const openNodeSocket: NodeSocketFactory = ({ host, port, tls }, events) =
     if (over) return;
     over = true;
     if (failure === null) events.closed('the connection was closed', false);
-    else events.closed(tlsErrorText(failure), isRefusal(failure), failure);
+    else events.closed(attemptsOf(failure).map(tlsErrorText).join('; '), isRefusal(failure), failure);
   });
   return {
     write: (chunks) => {
@@ -80,19 +81,22 @@ export const openNodeSocket: NodeSocketFactory = ({ host, port, tls }, events) =
   };
 };
 
-function connectTls({ host, port }: SocketAddress, tls: ClientTls): Socket {
-  return (
-    process
-      .getBuiltinModule('node:tls')
-      // The server name extension must not hold an IP address (RFC 6066).
-      .connect({ host, port, lookup, ...(isIP(host) === 0 ? { servername: host } : {}), ...verificationOptions(tls) })
-      .setNoDelay(true)
-      .setKeepAlive(true)
-  );
+function connectTls({ host, port, verifiedHost = host }: SocketAddress, tls: ClientTls): Socket {
+  // The server name extension must not hold an IP address (RFC 6066).
+  const serverName = isIP(verifiedHost) === 0 ? { servername: verifiedHost } : {};
+  return process
+    .getBuiltinModule('node:tls')
+    .connect({ host, port, lookup, ...serverName, ...verificationOptions(tls, verifiedHost) })
+    .setNoDelay(true)
+    .setKeepAlive(true);
 }
 
 /** Whether the connection was refused. If the host name has several addresses, all of them must have refused. */
 function isRefusal(error: NodeJS.ErrnoException): boolean {
-  const errors: readonly NodeJS.ErrnoException[] = error instanceof AggregateError ? error.errors : [error];
-  return errors.every(({ code }) => code === 'ECONNREFUSED');
+  return attemptsOf(error).every(({ code }) => code === 'ECONNREFUSED');
+}
+
+/** The error for a host with several addresses has no message of its own. */
+function attemptsOf(error: NodeJS.ErrnoException): readonly NodeJS.ErrnoException[] {
+  return error instanceof AggregateError ? error.errors : [error];
 }

@@ -95,12 +95,14 @@ function cipherListOf({ ciphers, minVersion, allowsWeakCertificates }: TlsPolicy
 }
 
 /** Returns the options of `tls.connect` that decide whether the server is trusted. */
-export function verificationOptions({ context, verifiesHostName, trustsAnyCertificate }: ClientTls): ConnectionOptions {
+export function verificationOptions(tls: ClientTls, verifiedHost?: string): ConnectionOptions {
+  const { context, verifiesHostName, trustsAnyCertificate } = tls;
   return {
     secureContext: context,
     // This is explicit so that NODE_TLS_REJECT_UNAUTHORIZED has no effect.
     rejectUnauthorized: trustsAnyCertificate !== true,
-    checkServerIdentity: verifiesHostName ? checkHost : () => undefined,
+    checkServerIdentity: (host, certificate) =>
+      verifiesHostName ? checkHost(verifiedHost ?? host, certificate) : undefined,
   };
 }
 

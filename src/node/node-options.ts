@@ -74,6 +74,8 @@ export interface NodeOptions {
   readonly authorizer?: EmbeddedAuthorizer | undefined;
   /** Returns the links through which the control API reaches the brokers of an embedded cluster. */
   readonly embeddedCluster?: () => ClusterLinks;
+  /** The IDs of all brokers of the local cluster that runs this node. */
+  readonly localNodeIds?: readonly number[];
   /** Kills and restarts the brokers of a local cluster in which each broker is a process. */
   readonly brokerControl?: BrokerControl;
   /** The test KDC that the control API changes. The node neither starts nor stops it. */

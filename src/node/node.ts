@@ -35,6 +35,7 @@ import { BrokerRole, NO_BROKER_EPOCH } from './broker-role.ts';
 import { newControllerDispatch } from './controller-apis.ts';
 import { openQuorum, startControllerOnly, startControllerTasks } from './controller-role.ts';
 import { CopyMarker } from './copy-marker.ts';
+import { withLocalPeers } from './local-peers.ts';
 import { NodeContext } from './node-context.ts';
 import { httpServices } from './node-http.ts';
 import { type NodeOptions, StartError, startError } from './node-options.ts';
@@ -78,7 +79,8 @@ export class Node {
 
   private constructor(options: NodeOptions) {
     this.#options = options;
-    this.#context = new NodeContext(options, (error) => this.#fatal(error));
+    const platform = options.localNodeIds && withLocalPeers(options, () => this.#quorum?.image);
+    this.#context = new NodeContext(platform ? { ...options, platform } : options, (error) => this.#fatal(error));
     this.#storage = new NodeStorage(this.#context, {
       ...options,
       brokerEpoch: () => this.#brokerRole?.lifecycle?.brokerEpoch ?? NO_BROKER_EPOCH,
@@ -202,7 +204,7 @@ export class Node {
     addresses.bound(await controllerServer.bind());
     const brokerGate = new DispatchGate();
     const http = httpServices(context, () => this.testkit);
-    const brokerServer = this.#newServer(config.brokerListeners, brokerGate, http.ofListeners);
+    const brokerServer = this.#newServer(addresses.brokerListeners, brokerGate, http.ofListeners);
     addresses.bound(await brokerServer.reserve());
     const registryPort =
       config.registryListener && new RegistryPort(context, config.registryListener, http.ofRegistryPort);

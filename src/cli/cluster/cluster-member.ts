@@ -17,6 +17,7 @@ import type { FoundSources } from '../../config/sources/origins.ts';
 import type { SecurityFlags } from '../../config/sources/security-flags.ts';
 import type { FileSystem } from '../../io/file-system.ts';
 import { providerAccess } from '../../io/regular-file.ts';
+import { nodeIdsOf } from '../../local/cluster-layout.ts';
 import { LocalBroker } from '../../local/local-broker.ts';
 import { readMetaProperties } from '../../log/directory/directory-files.ts';
 import { LastingStates } from '../../node/lasting-states.ts';
@@ -63,6 +64,8 @@ export interface MemberStart extends MemberPlacement {
   readonly nodeId: number;
   readonly clusterSize: number;
   readonly clusterId: string;
+  /** The brokers must agree on the machine's name, which can change before a broker's process is replaced. */
+  readonly machineName: string;
   /** The broker was killed on request in an earlier process, so it starts only when it is restarted. */
   readonly staysDown: boolean;
   /** An earlier process of this broker has ended, and its lasting state with it. */
@@ -284,7 +287,7 @@ function newBroker(
   let hasStarted = false;
   return new LocalBroker({
     nodeId,
-    platform: systemPlatform,
+    platform: { ...systemPlatform, hostname: () => member.machineName },
     async startNode(platform) {
       const { flags, quorum } = placement();
       const config = loadConfig({
@@ -309,6 +312,7 @@ function newBroker(
         acls: hasStarted ? [] : member.acls,
         startup: member.startup,
         brokerControl: control,
+        localNodeIds: nodeIdsOf({ brokers: clusterSize }),
         kdc,
         logger,
         notify,

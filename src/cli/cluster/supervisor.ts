@@ -8,6 +8,7 @@
  */
 
 import type { ChildProcess } from 'node:child_process';
+import { hostname } from 'node:os';
 import { blame } from '../../base/blame.ts';
 import type { Timer, TimerHandle } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
@@ -94,6 +95,7 @@ export class Supervisor {
   readonly #options: SupervisorOptions;
   readonly #members: readonly Member[];
   readonly #changes: MemberChanges;
+  readonly #machineName = hostname();
   #isRunning = false;
   #isStopping = false;
   #quorumWatch: Promise<void> | null = null;
@@ -278,6 +280,7 @@ export class Supervisor {
       nodeId,
       clusterSize: layout.brokers,
       clusterId: layout.clusterId,
+      machineName: this.#machineName,
       ...this.#placementOf(member),
       replacesProcess: this.#isRunning,
       staysDown: this.#changes.disruptionOf(nodeId) === 'down',

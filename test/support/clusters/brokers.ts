@@ -59,6 +59,8 @@ export interface ClusterToJoin {
 export interface BrokerOptions {
   /** server.properties entries on top of `singleNodeProperties`; `<data>` in a value is the data directory, `<port>` the broker's port. */
   readonly properties?: Readonly<Record<string, string>>;
+  /** The address of the first listener, if `properties` gives it another one than 127.0.0.1. */
+  readonly host?: string;
   /** Makes the node a broker-only member of this cluster. By default it is a single-node cluster. */
   readonly joins?: ClusterToJoin;
   /** The release whose feature levels a new directory gets. The defaults differ, so a comparison passes `REFERENCE_RELEASE`. */
@@ -155,10 +157,11 @@ export async function startBroker(
       .join(''),
   );
   if (options.dataPath === undefined) await prepare(propertiesPath);
-  const address = { host: '127.0.0.1', port, isTls: isFirstListenerTls(properties) };
+  const { host = '127.0.0.1' } = options;
+  const address = { host, port, isTls: isFirstListenerTls(properties) };
   let broker = launch(propertiesPath);
   await waitUntilServing(broker, address, options.startTimeoutMs ?? START_TIMEOUT_MS);
-  const bootstrap = `127.0.0.1:${port}`;
+  const bootstrap = `${host}:${port}`;
   return {
     kind,
     bootstrap,

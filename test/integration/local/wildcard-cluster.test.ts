@@ -1,0 +1,125 @@
+// The brokers of a local cluster on a wildcard address register the machine's name, but must not depend on resolving it.
+import dns from 'node:dns';
+import { readFileSync } from 'node:fs';
+import { syncBuiltinESMExports } from 'node:module';
+import { isIP } from 'node:net';
+import os from 'node:os';
+import { join } from 'node:path';
+import { expect, onTestFinished, test, vi } from 'vitest';
+import { Broker } from '../../../src/index.ts';
+import { sendOne } from '../../support/clients/secured-client.ts';
+import { ProcessCluster } from '../../support/clusters/process-cluster.ts';
+import { ACL_SETTINGS, newCertificates } from '../../support/clusters/secured.ts';
+import { hasIpv6 } from '../../support/ipv6.ts';
+import { temporaryFolder } from '../../support/processes.ts';
+
+const user = { username: 'alice', password: 'secret' };
+const topics = [{ name: 'orders', replicas: 3, configs: { 'min.insync.replicas': '3' } }];
+
+/** Gives the machine a name that does not resolve, and returns the function that reports it. */
+function nameMachine(name: string) {
+  const { lookup } = dns;
+  const hostname = vi.spyOn(os, 'hostname').mockReturnValue(name);
+  vi.spyOn(dns, 'lookup').mockImplementation((host, ...rest) => {
+    if (host === 'localhost' || isIP(host) !== 0) return lookup(host, ...rest);
+    process.nextTick(rest.at(-1), Object.assign(new Error(`getaddrinfo ENOTFOUND ${host}`), { code: 'ENOTFOUND' }));
+  });
+  syncBuiltinESMExports();
+  onTestFinished(() => {
+    vi.restoreAllMocks();
+    syncBuiltinESMExports();
+  });
+  return hostname;
+}
+
+async function start(options: object) {
+  const cluster = await Broker.start({ brokers: 3, ephemeral: true, host: '0.0.0.0', port: 0, topics, ...options });
+  onTestFinished(() => cluster.stop());
+  const bootstrap = cluster.bootstrapServers.replaceAll(/0\.0\.0\.0|\[::\]/g, '127.0.0.1');
+  return { cluster, bootstrap };
+}
+
+async function ownCertificate(hosts: string[]) {
+  const { caPem, keyPem, certificatePem } = await newCertificates(hosts);
+  const config = {
+    'listener.security.protocol.map': 'PLAINTEXT:SSL,CONTROLLER:PLAINTEXT',
+    'inter.broker.listener.name': 'PLAINTEXT',
+    'ssl.keystore.type': 'PEM',
+    'ssl.keystore.key': keyPem,
+    'ssl.keystore.certificate.chain': certificatePem,
+    'ssl.truststore.type': 'PEM',
+    'ssl.truststore.certificates': caPem,
+  };
+  return { config, ca: caPem };
+}
+
+test.each([
+  ['laptop', {}],
+  ['laptop', { host: hasIpv6 ? '::' : '0.0.0.0' }],
+  ['laptop', { tls: true, config: { 'security.inter.broker.protocol': 'SSL' } }],
+  ['laptop', { tls: true, users: [user] }],
+  ["Jane's laptop", { tls: true }],
+])('a cluster on the machine %j replicates with %j', async (name, options) => {
+  nameMachine(name);
+  const { cluster, bootstrap } = await start(options);
+  const security = { ca: cluster.caCertificate, user: options.users?.[0] };
+  expect(await sendOne(bootstrap, security, 'orders')).toBe(0);
+});
+
+test('brokers that log in to the controllers pass ACLs for the host 127.0.0.1 without a login', async () => {
+  nameMachine('laptop');
+  const allowed = { principal: 'User:ANONYMOUS', operation: 'ALL', cluster: true, host: '127.0.0.1' };
+  const config = {
+    ...ACL_SETTINGS,
+    'allow.everyone.if.no.acl.found': 'true',
+    'listener.security.protocol.map': 'PLAINTEXT:PLAINTEXT,CONTROLLER:SASL_PLAINTEXT',
+    'sasl.enabled.mechanisms': 'PLAIN',
+    'sasl.mechanism.controller.protocol': 'PLAIN',
+    'listener.name.controller.plain.sasl.jaas.config':
+      'org.apache.kafka.common.security.plain.PlainLoginModule required username="node" password="x" user_node="x";',
+  };
+  const { bootstrap } = await start({ config, acls: [allowed] });
+  expect(await sendOne(bootstrap, {}, 'orders')).toBe(0);
+});
+
+test('an authorizer function does not see the requests of the brokers', async () => {
+  nameMachine('laptop');
+  const { cluster, bootstrap } = await start({ tls: true, authorizer: ({ resourceType }) => resourceType === 'TOPIC' });
+  expect(await sendOne(bootstrap, { ca: cluster.caCertificate }, 'orders')).toBe(0);
+});
+
+test('a restarted broker keeps the name, although the machine has a new one', async () => {
+  const hostname = nameMachine('laptop');
+  const { cluster, bootstrap } = await start({ tls: true });
+  hostname.mockReturnValue('renamed');
+  await cluster.restart(2);
+  expect(await sendOne(bootstrap, { ca: cluster.caCertificate }, 'orders')).toBe(0);
+});
+
+test("the brokers verify the machine's name, and not the address that they dial", async () => {
+  nameMachine('laptop');
+  const named = await ownCertificate(['laptop', 'localhost']);
+  const { bootstrap } = await start({ config: named.config });
+  expect(await sendOne(bootstrap.replaceAll('127.0.0.1', 'localhost'), named, 'orders')).toBe(0);
+
+  const reasons: string[] = [];
+  const logger = { warn: (_message, fields) => void reasons.push(fields?.reason) };
+  await start({ config: (await ownCertificate(['localhost', '127.0.0.1'])).config, topics: [], logger });
+  await expect.poll(() => reasons.join()).toContain('laptop');
+});
+
+test('the processes of a cluster with TLS replicate, although each sees another name', async () => {
+  const folder = temporaryFolder('wildcard');
+  const preloads = ['changing-machine-name', 'no-name-lookups'].flatMap((name) => [
+    '--require',
+    join(import.meta.dirname, `../../support/clusters/${name}.cjs`),
+  ]);
+  const args = ['--host', '0.0.0.0', '--tls', '--topic', 'orders:1:3', '--override', 'min.insync.replicas=3'];
+  const cluster = await ProcessCluster.startWith(preloads, folder.path, 3, ...args);
+  onTestFinished(async () => {
+    await cluster.stop();
+    folder.remove();
+  });
+  const ca = readFileSync(join(folder.path, 'ottla-ca.pem'), 'utf8');
+  expect(await sendOne(cluster.bootstrap, { ca }, 'orders')).toBe(0);
+});
