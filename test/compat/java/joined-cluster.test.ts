@@ -38,8 +38,9 @@ describe.skipIf(toolchain.kind === 'missing' || process.platform !== 'linux')(
         replicaAssignment: [{ partition: 0, replicas }],
         configEntries: [{ name: 'min.insync.replicas', value: '3' }],
       }));
-      await asAdmin(cluster.bootstrap, {}, (admin) => admin.createTopics({ topics }));
-      for (const { topic } of topics) expect(await sendOne(cluster.bootstrap, {}, topic)).toBe(0);
+      const bootstrap = `${MACHINE}:${cluster.port}`;
+      await asAdmin(bootstrap, {}, (admin) => admin.createTopics({ topics }));
+      for (const { topic } of topics) expect(await sendOne(bootstrap, {}, topic)).toBe(0);
     });
   },
 );
