@@ -4,7 +4,7 @@
  *
  * A gap must show in two consecutive checks, because a cooperative rebalance passes through a stable state with one.
  */
-import type { Timer, TimerHandle } from '../../base/clock.ts';
+import type { Clock, Timer, TimerHandle } from '../../base/clock.ts';
 import type { BrokerEvent, EventSink } from '../../base/event-log.ts';
 import { groupName, plain, text, topicName } from '../../base/event-text.ts';
 import { groupedBy } from '../../base/grouped-by.ts';
@@ -28,6 +28,7 @@ interface Dependencies {
   readonly groups: Pick<GroupCoordinator, 'listGroups' | 'describeGroups'>;
   readonly image: () => MetadataImage;
   readonly events: EventSink;
+  readonly clock: Clock;
   readonly timer: Timer;
   readonly timeBudget: SliceBudget;
 }
@@ -36,6 +37,8 @@ interface Growth {
   readonly firstNewPartition: number;
   /** The first partition of the latest change. An assignor that has used this one or a later one knows of them all. */
   readonly firstLatestPartition: number;
+  /** The time of that change. An older assignment has such a partition only from a deleted topic of the same name. */
+  readonly changedMs: number;
   /** The groups that had a gap at the first check. */
   readonly suspects: Set<string>;
   checkCount: number;
@@ -56,11 +59,18 @@ export class UnassignedPartitionWatch {
     // No group is older than the offsets topic. When a broker starts, that topic appears together with all others.
     if (added.some(({ topic }) => topic.name === GROUP_METADATA_TOPIC)) return;
     if (!this.#dependencies.image().topicsByName.has(GROUP_METADATA_TOPIC)) return;
+    const changedMs = this.#dependencies.clock.nowMs();
     for (const [name, ofTopic] of groupedBy(added, ({ topic }) => topic.name)) {
       if (isInternalTopic(name)) continue;
       const firstLatestPartition = ofTopic.reduce((first, { partition }) => Math.min(first, partition), Infinity);
       const firstNewPartition = Math.min(firstLatestPartition, this.#byTopic.get(name)?.firstNewPartition ?? Infinity);
-      this.#byTopic.set(name, { firstNewPartition, firstLatestPartition, suspects: new Set(), checkCount: 0 });
+      this.#byTopic.set(name, {
+        firstNewPartition,
+        firstLatestPartition,
+        changedMs,
+        suspects: new Set(),
+        checkCount: 0,
+      });
     }
     this.#schedule();
   }
@@ -95,7 +105,7 @@ export class UnassignedPartitionWatch {
     this.#schedule();
   }
 
-  #checkGroup({ groupId, members }: DescribedGroup): void {
+  #checkGroup({ groupId, members, assignedMs = 0 }: DescribedGroup): void {
     const { image, events } = this.#dependencies;
     const gaps = new Map<string, Set<number>>();
     for (const { clientId, memberMetadata } of members) {
@@ -112,9 +122,10 @@ export class UnassignedPartitionWatch {
       for (const { topic, partitions } of decodeAssignment(memberAssignment)?.assignedPartitions ?? []) {
         const gap = gaps.get(topic);
         if (gap === undefined) continue;
-        const { firstLatestPartition } = this.#byTopic.get(topic)!;
+        const { firstLatestPartition, changedMs } = this.#byTopic.get(topic)!;
         for (const partition of partitions) gap.delete(partition);
-        if (partitions.some((partition) => partition >= firstLatestPartition)) gaps.delete(topic);
+        const knowsChange = assignedMs >= changedMs && partitions.some((each) => each >= firstLatestPartition);
+        if (knowsChange) gaps.delete(topic);
       }
     }
     for (const [topic, gap] of gaps) {

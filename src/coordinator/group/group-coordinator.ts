@@ -248,6 +248,8 @@ export interface DescribedGroup {
   readonly groupState: string;
   readonly protocolType: string;
   readonly protocolData: string;
+  /** When the leader of a stable classic group was asked for its assignment, or 0 if the group's record does not say. */
+  readonly assignedMs?: number;
   readonly members: readonly {
     readonly memberId: string;
     readonly groupInstanceId: string | null;

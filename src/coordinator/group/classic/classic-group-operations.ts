@@ -46,6 +46,7 @@ export class ClassicGroupOperations implements GroupOperations {
       groupState: group.state,
       protocolType: group.protocolType ?? '',
       protocolData: stable ? (group.protocolName ?? '') : '',
+      ...(stable && { assignedMs: this.#persisted.currentStateTimestampMs ?? 0 }),
       members: [...group.members.values()].map((member) => ({
         memberId: member.memberId,
         groupInstanceId: member.groupInstanceId,

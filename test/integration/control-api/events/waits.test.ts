@@ -53,6 +53,46 @@ test('a partition that an assignor leaves out is not late', async () => {
   expect((await kafka.explain({ group: 'custom' })).text).toMatch(/^Note: .* its assignor leaves partitions out/);
 });
 
+test('an assignment from before a topic was recreated does not show that the group knows it', async () => {
+  const kafka = await start();
+  const client = await clientOf(kafka.bootstrapServers);
+  // Unlike a library, this member never rejoins by itself.
+  const join = async (topic, partitions) => {
+    await kafka.createTopic(topic, { partitions: partitions.length });
+    const metadata = AssignerProtocol.MemberMetadata.encode({ version: 0, topics: [topic] });
+    const assignment = AssignerProtocol.MemberAssignment.encode({ version: 0, assignment: { [topic]: partitions } });
+    const protocols = [{ name: 'range', metadata }];
+    const request = { groupId: topic, sessionTimeoutMs: 300_000, memberId: '', protocolType: 'consumer', protocols };
+    await until(async () => !(await client.send('FindCoordinator', 1, { key: topic, keyType: 0 })).errorCode);
+    const { memberId, generationId } = await until(async () => {
+      const response = await client.send('JoinGroup', 0, request);
+      return !response.errorCode && response;
+    });
+    await client.send('SyncGroup', 0, {
+      groupId: topic,
+      generationId,
+      memberId,
+      assignments: [{ memberId, assignment }],
+    });
+  };
+  const newCounts = { fewer: 1, same: 2, grown: 1, more: 4 };
+  for (const topic of Object.keys(newCounts)) await join(topic, [0, 1]);
+
+  for (const [topic, partitions] of Object.entries(newCounts)) {
+    await kafka.deleteTopic(topic);
+    await kafka.createTopic(topic, { partitions });
+  }
+  await kafka.addPartitions('grown', { total: 3 });
+  await kafka.produce('more', [{ partition: 3, value: 'v' }]);
+
+  const events = () => kafka.events({ kind: 'partitions-unassigned' });
+  await until(async () => (await events()).length >= 2);
+  const counts = (await events()).map(({ group, details }) => [group, details['partitionCount']]);
+  expect(Object.fromEntries(counts)).toEqual({ grown: 1, more: 2 });
+  const { findings } = await kafka.explain({ group: 'more' });
+  expect(findings).toContainEqual(expect.objectContaining({ cause: 'partitions-unassigned', problem: true }));
+});
+
 test('a consumer behind an open transaction is reported only if the producer has disconnected', async () => {
   const kafka = await start();
   const open = async (transactionalId, topic) => {
