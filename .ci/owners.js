@@ -82,6 +82,7 @@ export const OWNERS = {
   'test/crash/replaced-voter.test.ts': 'processes',
   'test/crash/run.test.ts': 'processes',
   'test/crash/stand-in-recovery.test.ts': 'processes',
+  'test/crash/taken-directory.test.ts': 'processes',
   'test/crash/terminal.test.ts': 'processes',
   'test/crash/transactional-copy.test.ts': 'processes',
   'test/crash/whose-broker.test.ts': 'processes',

@@ -321,7 +321,17 @@ export class ClusterDirectory {
   /** Returns why no broker of a running cluster may be restarted now, or null. Confirm it with `lastingRefusal`. */
   restartRefusal(): ClusterError | null {
     if (this.#fileSystem instanceof MemoryFileSystem) return null;
-    return lostQuorumError(this.#fileSystem, this.#path, this.layout);
+    return this.lockLoss() ?? lostQuorumError(this.#fileSystem, this.#path, this.layout);
+  }
+
+  /** Returns an error if the directory now belongs to another process. A missing lock file does not show that. */
+  lockLoss(): ClusterError | null {
+    if (this.#lock.state?.() !== 'taken') return null;
+    return new ClusterError(
+      `Another process has taken or overwritten ${this.#path}/${LOCK_FILE}, so this cluster can no longer use the ` +
+        'directory. Start the cluster again when no other one uses it, or choose another directory.',
+      { code: 'OTTLA_DIRECTORY_LOCKED' },
+    );
   }
 
   /**
@@ -349,6 +359,8 @@ export class ClusterDirectory {
   }
 
   #write(): void {
+    const loss = this.lockLoss();
+    if (loss !== null) throw loss;
     const stored = { version: 1, ...this.layout, brokers: this.#storedBrokers, isFormed: this.#isFormed };
     const text = JSON.stringify(stored, null, 2);
     atomicWriteFile(this.#fileSystem, `${this.#path}/${CLUSTER_FILE}`, `${text}\n`);

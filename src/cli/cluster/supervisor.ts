@@ -3,6 +3,7 @@
  *
  * - Startup locks the directory, spawns all processes, waits until they accept requests, and creates the topics.
  * - A process that exits is restarted with exponential backoff, unless the quorum's data is gone.
+ * - If another process takes the directory's lock, the brokers are killed, because a clean shutdown would write there.
  * - A broker can be killed, paused or isolated on request. Its process then keeps running (member-changes.ts).
  * - Shutdown makes all brokers hand over their partitions, and then stops them. A second signal kills them.
  */
@@ -90,6 +91,7 @@ const STEADY_MS = 30_000;
 /** The time limit for all brokers to hand over their partitions and exit. */
 const STOP_TIMEOUT_MS = 30_000;
 const GROUP_SIGNAL_WAIT_MS = 50;
+const LOCK_CHECK_MS = 1000;
 
 export class Supervisor {
   readonly #options: SupervisorOptions;
@@ -99,6 +101,7 @@ export class Supervisor {
   #isRunning = false;
   #isStopping = false;
   #quorumWatch: Promise<void> | null = null;
+  #lockCheck: TimerHandle | null = null;
   #holdsClients: boolean;
   #wake: () => void = () => {};
   #startFailure: Error | null = null;
@@ -140,6 +143,7 @@ export class Supervisor {
     }
     this.#isRunning = true;
     this.#options.directory.formed();
+    this.#watchLock();
   }
 
   /** `content` replaces that of the brokers' startup state. */
@@ -191,6 +195,7 @@ export class Supervisor {
   /** Shuts all brokers down cleanly, and resolves when they have exited. */
   async stop(): Promise<void> {
     this.#isStopping = true;
+    this.#lockCheck?.cancel();
     for (const { restart } of this.#members) restart?.cancel();
     const { timer, logger } = this.#options;
     const timeout = timer.schedule(STOP_TIMEOUT_MS, () => {
@@ -225,6 +230,7 @@ export class Supervisor {
   /** Sends SIGKILL to all brokers, and resolves when they have exited. */
   async kill(): Promise<void> {
     this.#isStopping = true;
+    this.#lockCheck?.cancel();
     for (const { child, restart } of this.#members) {
       restart?.cancel();
       child?.kill('SIGKILL');
@@ -360,8 +366,8 @@ export class Supervisor {
   }
 
   async #restart(member: Member): Promise<void> {
-    const { logger, timer } = this.#options;
-    if (this.#restartRefusal() !== null)
+    const { directory, logger, timer } = this.#options;
+    if (this.#restartRefusal() !== null && directory.lockLoss() === null)
       logger.warn('too few controllers have their data; waiting for one to rejoin the quorum', { node: member.nodeId });
     const refusal = await lastingRefusal(() => this.#restartRefusal(), timer);
     if (refusal !== null) await this.#fail(refusal.message);
@@ -377,6 +383,13 @@ export class Supervisor {
     if (this.#isStopping) return;
     await this.kill();
     this.#options.onFailure(message);
+  }
+
+  #watchLock(): void {
+    const { directory, timer } = this.#options;
+    const loss = directory.lockLoss();
+    if (loss !== null) void this.#fail(loss.message);
+    else if (!this.#isStopping) this.#lockCheck = timer.schedule(LOCK_CHECK_MS, () => this.#watchLock());
   }
 
   async #watchQuorum(): Promise<void> {
