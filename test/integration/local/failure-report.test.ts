@@ -1,6 +1,7 @@
 import { Kafka, logLevel } from 'kafkajs';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { systemTimer } from '../../../src/base/system.ts';
+import { connect } from '../../../src/index.ts';
 import { BrokerPool } from '../../../src/local/fixtures/broker-pool.ts';
 import { failureReport } from '../../../src/local/fixtures/failure-report.ts';
 import { planOf, prepare, startKafka } from '../../../src/local/fixtures/lifecycle.ts';
@@ -113,6 +114,17 @@ test.each(['broker', 'processes'])('the report names the auto-created topics tha
   expect(await kafka.explain()).toEqual({ findings: [], positions: [], text: '' });
   await kafka.reset({ deleteTopics: false });
   expect(await failureReport(kafka)).not.toContain('auto-created');
+});
+
+test('an auto-created topic is named only to a caller that may describe it', async () => {
+  let hidden = null;
+  const kafka = await startTestkit('broker', { authorizer: ({ resourceName }) => resourceName !== hidden });
+  await autoCreate(kafka, 'open', 'secret');
+  hidden = 'secret';
+  const explanation = await (await connect(kafka.bootstrapServers)).explain({ relevant: true });
+  expect(explanation.emptyAutoCreatedTopics).toEqual(['open']);
+  expect(explanation.text).not.toContain('secret');
+  expect((await kafka.explain({ relevant: true })).emptyAutoCreatedTopics).toEqual(['secret', 'open']);
 });
 
 test('a broker without shortcuts names none', async () => {

@@ -191,6 +191,19 @@ describe('the tail', () => {
   });
 });
 
+it('the time of the last write advances with later writes to the same partition', async () => {
+  const broker = await startTestkit('broker', { topics: [{ name: 'orders' }] });
+  const { run } = browser(() => broker.bootstrapServers);
+  const write = async () => {
+    await broker.produce('orders', [{ value: 'v', timestamp: 1 }]);
+    return (await run('topicStatistics', { topic: 'orders' }))[0].lastWriteTime;
+  };
+  const firstTime = await write();
+  expect(firstTime).toBeCloseTo(Date.now(), -6);
+  // A file's time may be coarse, so one more write need not change it.
+  await vi.waitFor(async () => expect(await write()).toBeGreaterThan(firstTime), PATIENT);
+});
+
 describe('in a cluster', () => {
   it('a partition without a leader is reported, and the cursor resumes it when it has a leader again', async () => {
     const topics = [
