@@ -91,6 +91,19 @@ func newHTTPClient(config *tls.Config) *http.Client {
 	return &http.Client{Transport: &http.Transport{IdleConnTimeout: time.Second, TLSClientConfig: config}}
 }
 
+// callersClient avoids pooled connections in a bubble of testing/synctest. A connection from outside the bubble would crash
+// the test binary, and one that stays open would stop the bubble's clock and keep the test from ending.
+func (b *Broker) callersClient() *http.Client {
+	now := time.Now()
+	// Only a bubble's clock has no monotonic reading, which Round removes.
+	if isInBubble := now == now.Round(0); !isInBubble {
+		return b.client
+	}
+	transport := b.client.Transport.(*http.Transport).Clone()
+	transport.DisableKeepAlives = true
+	return &http.Client{Transport: transport}
+}
+
 // fetch runs a call and decodes its result.
 func fetch[Result any](ctx context.Context, b *Broker, r request) (Result, error) {
 	var result Result
@@ -137,7 +150,7 @@ func (b *Broker) send(ctx context.Context, r request) ([]byte, error) {
 	if r.body != nil {
 		httpRequest.Header.Set("Content-Type", "application/json")
 	}
-	response, err := b.client.Do(httpRequest)
+	response, err := b.callersClient().Do(httpRequest)
 	if err != nil {
 		return nil, b.transportError(ctx, r, err)
 	}

@@ -12,6 +12,7 @@ import (
 
 const (
 	loggedEventsMax = 50
+	eventsTimeout   = 30 * time.Second
 	explainTimeout  = 5 * time.Second
 )
 
@@ -25,7 +26,7 @@ func Start(t testing.TB, options ...Option) *Kafka {
 	}
 	t.Cleanup(func() {
 		t.Helper()
-		broker.reportFailure(t, time.Time{})
+		broker.reportFailure(t, "")
 		if err := broker.Stop(); err != nil {
 			t.Error(err)
 		}
@@ -50,7 +51,7 @@ func (b *Broker) UseWith(t testing.TB, options ResetOptions) *Kafka {
 		t.Fatalf("The broker is in use by %s, whose records a reset would delete. In parallel tests, call ottlatest.Start, or Broker.For with separate topics.", other)
 	}
 	t.Cleanup(func() { b.release(t.Name()) })
-	kafka := b.bind(t, time.Time{})
+	kafka := b.bind(t, "")
 	// After Connect, the brokers may not form a local cluster, and then no test can have disrupted them.
 	var refusal *Error
 	if err := b.Recover(context.Background()); !errors.As(err, &refusal) || refusal.Code != CodeNotEnabled {
@@ -64,14 +65,26 @@ func (b *Broker) UseWith(t testing.TB, options ResetOptions) *Kafka {
 // this call are logged.
 func (b *Broker) For(t testing.TB) *Kafka {
 	t.Helper()
-	return b.bind(t, time.Now())
+	return b.bind(t, b.eventCursor())
 }
 
-func (b *Broker) bind(t testing.TB, since time.Time) *Kafka {
+// eventCursor marks the start of a test in the broker's order of events, because the test's clock may be fake. A broker that
+// does not respond must not fail the test, and the empty cursor precedes all events.
+func (b *Broker) eventCursor() string {
+	ctx, cancel := context.WithTimeout(context.Background(), eventsTimeout)
+	defer cancel()
+	page, err := b.Events(ctx, EventFilter{Limit: 1})
+	if err != nil {
+		return ""
+	}
+	return page.Cursor
+}
+
+func (b *Broker) bind(t testing.TB, after string) *Kafka {
 	t.Helper()
 	t.Cleanup(func() {
 		t.Helper()
-		b.reportFailure(t, since)
+		b.reportFailure(t, after)
 	})
 	return &Kafka{t, b}
 }
@@ -95,12 +108,12 @@ func (b *Broker) release(test string) {
 	b.users = slices.DeleteFunc(b.users, func(user string) bool { return user == test })
 }
 
-func (b *Broker) reportFailure(t testing.TB, since time.Time) {
+func (b *Broker) reportFailure(t testing.TB, after string) {
 	t.Helper()
 	if !t.Failed() {
 		return
 	}
-	b.logEvents(t, since)
+	b.logEvents(t, after)
 	b.logFindings(t)
 }
 
@@ -122,11 +135,11 @@ func (b *Broker) logFindings(t testing.TB) {
 	}
 }
 
-func (b *Broker) logEvents(t testing.TB, since time.Time) {
+func (b *Broker) logEvents(t testing.TB, after string) {
 	t.Helper()
-	ctx, cancel := context.WithTimeout(context.Background(), 30*time.Second)
+	ctx, cancel := context.WithTimeout(context.Background(), eventsTimeout)
 	defer cancel()
-	page, err := b.Events(ctx, EventFilter{Since: since, Limit: loggedEventsMax})
+	page, err := b.Events(ctx, EventFilter{After: after, Limit: loggedEventsMax})
 	switch {
 	case err != nil:
 		t.Logf("Ottla's events are not available: %v", err)

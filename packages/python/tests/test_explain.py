@@ -3,6 +3,8 @@
 import os
 import sysconfig
 
+import pytest
+
 from ottla import Broker
 
 
@@ -77,6 +79,36 @@ def test_a_failure_without_a_reset_shows_only_its_own_events(pytester):
     output = pytester.runpytest_subprocess("-p", "no:asyncio").stdout.str()
     assert "topic own" in output
     assert "topic earlier" not in output
+
+
+@pytest.mark.parametrize("year", [2001, 2101])
+@pytest.mark.parametrize("fake_clock", ["freezegun.freeze_time", "time_machine.travel"])
+def test_a_fake_clock_does_not_select_the_events_of_a_failure(pytester, fake_clock, year):
+    pytester.makepyfile(f"""
+        import freezegun, pytest, time_machine
+
+        @pytest.fixture(scope="class")
+        def fake_clock():
+            with {fake_clock}("{year}-01-01"):
+                yield
+
+        @pytest.fixture
+        def prepared(ottla_session):
+            ottla_session.create_topic("prepared")
+
+        @pytest.mark.usefixtures("fake_clock")
+        class TestWithAFakeClock:
+            def test_passes(self, ottla):
+                ottla.create_topic("earlier")
+
+            def test_fails(self, ottla_session, prepared):
+                ottla_session.create_topic("own")
+                assert False
+    """)
+    result = pytester.runpytest_subprocess("-p", "no:asyncio")
+    result.assert_outcomes(passed=1, failed=1)
+    result.stdout.fnmatch_lines(["*- Ottla events -*", "*topic prepared*", "*topic own*"])
+    result.stdout.no_fnmatch_line("*topic earlier*")
 
 
 def test_a_suggested_command_uses_the_script_on_the_path(monkeypatch):

@@ -5,6 +5,7 @@ import threading
 from datetime import datetime
 
 from ._broker import Broker
+from ._control.diagnosis import events_of
 from ._errors import OttlaError
 from .models import Event, FaultStatus
 
@@ -12,8 +13,17 @@ _EVENTS_MAX = 50
 _EXPLAIN_TIMEOUT_SECONDS = 5
 
 
-def report_sections(broker: Broker, since: datetime | None) -> list[tuple[str, str]]:
-    events = _describe_activity(broker, since)
+def event_cursor(broker: Broker) -> str | None:
+    """Marks the start of a test in the broker's order of events, because the test may have faked its clock."""
+    try:
+        return broker.event_page(limit=1).cursor
+    except Exception:
+        # A plugin that blocks or replays HTTP raises its own errors, which must not fail the test.
+        return None
+
+
+def report_sections(broker: Broker, after: str | None) -> list[tuple[str, str]]:
+    events = _describe_activity(broker, after)
     findings = _describe_findings(broker)
     if findings is None:
         events += (
@@ -23,9 +33,9 @@ def report_sections(broker: Broker, since: datetime | None) -> list[tuple[str, s
     return [("Ottla events", events), *([("Ottla findings", findings)] if findings else [])]
 
 
-def _describe_activity(broker: Broker, since: datetime | None) -> str:
+def _describe_activity(broker: Broker, after: str | None) -> str:
     try:
-        events = broker.events(since=since, limit=_EVENTS_MAX + 1)
+        events = events_of(broker.event_page(after=after, limit=_EVENTS_MAX + 1))
         faults = broker.faults()
     except OttlaError as error:
         return f"The events are not available. {error}"

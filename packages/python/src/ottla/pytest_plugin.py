@@ -2,8 +2,8 @@
 
 import inspect
 from collections.abc import Generator, Iterator, Mapping
-from datetime import datetime, timezone
 from typing import Any
+from weakref import WeakSet
 
 import pytest
 
@@ -11,12 +11,13 @@ from ._broker import AsyncBroker, Broker
 from ._control.base import DEFAULT_TIMEOUT_SECONDS
 from ._options import NewTopic, topic_list
 from ._pool import BrokerPool
-from ._report import report_sections
+from ._report import event_cursor, report_sections
 
 _RESET_DEFAULTS = {"delete_topics": True, "keep_topics": (), "reset_schemas": False}
 _OPTION_NAMES = [*inspect.signature(Broker.start).parameters, *_RESET_DEFAULTS]
 _BROKER = pytest.StashKey[Broker]()
-_START = pytest.StashKey[float]()
+_USED_BROKERS = pytest.StashKey[WeakSet[Broker]]()
+_CURSORS = pytest.StashKey[dict[Broker, str | None]]()
 
 
 def pytest_addoption(parser: pytest.Parser) -> None:
@@ -72,20 +73,26 @@ def async_ottla(ottla: Broker) -> AsyncBroker:
     return ottla.aio
 
 
+@pytest.hookimpl(tryfirst=True)
+def pytest_runtest_setup(item: pytest.Item) -> None:
+    # The events of the test's fixtures count too, so it is not yet known which broker it will get.
+    if "ottla_session" in getattr(item, "fixturenames", ()):
+        item.stash[_CURSORS] = {broker: event_cursor(broker) for broker in item.config.stash.get(_USED_BROKERS, ())}
+
+
 @pytest.hookimpl(hookwrapper=True)
 def pytest_runtest_makereport(item: pytest.Item) -> Generator[None, Any, None]:
     report: pytest.TestReport = (yield).get_result()
-    if report.when == "setup":
-        # Before pytest 7.3, a report has no start.
-        item.stash[_START] = getattr(report, "start", 0)
-    if not report.failed:
-        return
     broker = item.stash.get(_BROKER, None) or (getattr(item, "funcargs", None) or {}).get("ottla_session")
+    if not isinstance(broker, Broker):
+        return
+    item.config.stash.setdefault(_USED_BROKERS, WeakSet()).add(broker)
+
     # After the last test's teardown, the pool has stopped the broker.
-    if isinstance(broker, Broker) and (broker.running or report.when != "teardown"):
+    if report.failed and (broker.running or report.when != "teardown"):
         was_reset = _BROKER in item.stash
-        since = None if was_reset else datetime.fromtimestamp(item.stash.get(_START, 0), timezone.utc)
-        report.sections.extend(report_sections(broker, since))
+        after = None if was_reset else item.stash.get(_CURSORS, {}).get(broker)
+        report.sections.extend(report_sections(broker, after))
 
 
 def _options_of(item: pytest.Item, session: dict[str, Any]) -> tuple[dict[str, Any], list[NewTopic]]:

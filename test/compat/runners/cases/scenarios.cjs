@@ -57,12 +57,15 @@ module.exports = ({ describe, expect, timers, withKafka }) => {
       await kafka.topic('kept');
       // Events are timed in milliseconds.
       await new Promise((resolve) => setTimeout(resolve, 5));
+      // The next test begins at a later date than the broker's.
+      timers.useFakeTimers({ now: Date.UTC(2101, 0) });
     });
     test('fails with its own events', async (kafka) => {
       await kafka.createTopic('own');
       throw new Error('wanted');
     });
     test('wrong options are refused', () => {
+      timers.useRealTimers();
       expect(() => withKafka({ topic: 'a' })).toThrow("no option 'topic'");
       expect(() => withKafka({ reset: { keep: [] } })).toThrow("no option 'keep'");
     });

@@ -46,15 +46,7 @@ class DiagnosisApi(BaseApi):
             limit=limit,
             wait=wait,
         )
-        if not page.events and page.unreachable:
-            message = f"No event matches, but broker {page.unreachable[0]} did not respond. Start it first."
-            raise OttlaError("OTTLA_UNREACHABLE", message)
-        if not page.events and page.dropped:
-            raise OttlaError(
-                "OTTLA_LIMIT_EXCEEDED",
-                "No event matches, but a broker no longer has its older events. Narrow the search with kind or since.",
-            )
-        return page.events
+        return events_of(page)
 
     def event_page(
         self,
@@ -89,3 +81,16 @@ class DiagnosisApi(BaseApi):
             limit=limit,
             wait_ms=duration_ms("wait", wait),
         )
+
+
+def events_of(page: models.EventPage) -> list[models.Event]:
+    """Raises `OttlaError` if the page is empty but some events may be missing."""
+    if not page.events and page.unreachable:
+        message = f"No event matches, but broker {page.unreachable[0]} did not respond. Start it first."
+        raise OttlaError("OTTLA_UNREACHABLE", message)
+    if not page.events and page.dropped:
+        raise OttlaError(
+            "OTTLA_LIMIT_EXCEEDED",
+            "No event matches, but a broker no longer has its older events. Narrow the search with kind or since.",
+        )
+    return page.events

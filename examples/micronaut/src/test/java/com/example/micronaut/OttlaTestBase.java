@@ -14,11 +14,11 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 public abstract class OttlaTestBase implements TestPropertyProvider {
   protected static final Ottla KAFKA = Ottla.builder().topic("orders").topic("invoices")
       .config("ottla.short.waits.enable", true).start();
-  private Instant start;
 
   @RegisterExtension
   final AfterTestExecutionCallback report = test ->
-      test.getExecutionException().ifPresent(failure -> failure.addSuppressed(new Exception(KAFKA.failureReport(start))));
+      test.getExecutionException()
+          .ifPresent(failure -> failure.addSuppressed(new Exception(KAFKA.failureReport(Instant.EPOCH))));
 
   @Override
   public Map<String, String> getProperties() {
@@ -30,6 +30,5 @@ public abstract class OttlaTestBase implements TestPropertyProvider {
   @BeforeEach
   protected void resetKafka() {
     KAFKA.reset();
-    start = Instant.now();
   }
 }

@@ -33,17 +33,15 @@ public class OttlaResource implements QuarkusTestResourceLifecycleManager {
 
   /** Resets the broker before each test, and adds its events to a failure. */
   public static class EachTest implements BeforeEachCallback, AfterTestExecutionCallback {
-    private Instant start;
-
     @Override
     public void beforeEach(ExtensionContext test) {
       kafka.reset();
-      start = Instant.now();
     }
 
     @Override
     public void afterTestExecution(ExtensionContext test) {
-      test.getExecutionException().ifPresent(failure -> failure.addSuppressed(new Exception(kafka.failureReport(start))));
+      test.getExecutionException()
+          .ifPresent(failure -> failure.addSuppressed(new Exception(kafka.failureReport(Instant.EPOCH))));
     }
   }
 }

@@ -1,7 +1,6 @@
 package dev.ottla;
 
 import dev.ottla.internal.FailureFindings;
-import java.time.Instant;
 import java.util.List;
 
 /** Writes the text that a test framework adds to a failure. */
@@ -10,16 +9,15 @@ final class FailureReport {
 
   private FailureReport() {}
 
-  static String of(ControlApi broker, Instant since) {
+  static String of(ControlApi broker, EventQuery ofTest) {
     // A test that has timed out leaves its thread interrupted, and needs the report most.
-    return Interrupts.postpone(() -> events(broker, since) + unhitFaults(broker))
+    return Interrupts.postpone(() -> events(broker, ofTest) + unhitFaults(broker))
         + FailureFindings.of(broker).map(findings -> "\n" + findings).orElse("");
   }
 
-  private static String events(ControlApi broker, Instant since) {
+  private static String events(ControlApi broker, EventQuery ofTest) {
     try {
-      List<String> events =
-          broker.events(new EventQuery().since(since).limit(SHOWN_EVENTS)).stream().map(KafkaEvent::toString).toList();
+      List<String> events = broker.events(ofTest.limit(SHOWN_EVENTS)).stream().map(KafkaEvent::toString).toList();
       return events.isEmpty()
           ? "Ottla recorded no events during this test."
           : "Ottla's last events during this test:\n  " + String.join("\n  ", events);

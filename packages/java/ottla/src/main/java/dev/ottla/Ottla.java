@@ -216,7 +216,15 @@ public final class Ottla extends ControlApi implements AutoCloseable {
    * the findings of {@link #explain()}. If the broker does not respond, the text says so.
    */
   public String failureReport(Instant since) {
-    return FailureReport.of(this, since);
+    return FailureReport.of(this, new EventQuery().since(since));
+  }
+
+  /**
+   * Is like {@link #failureReport}, with the events after an {@link EventPage#cursor()} from the test's start. It also
+   * works if the test's clock is mocked, or differs from the broker's.
+   */
+  public String failureReportAfter(String cursor) {
+    return FailureReport.of(this, new EventQuery().after(cursor));
   }
 
   /** Returns the last 1,000 lines of the broker's log, or none after {@link #connect()}. */

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.ottla.internal.EventCursor;
 import dev.ottla.internal.FailureFindings;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -46,6 +47,21 @@ class ExplainTest {
     Ottla kafka = Ottla.start();
     kafka.close();
     assertFalse(kafka.failureReport(Instant.EPOCH).contains("findings"));
+  }
+
+  @Test
+  void reportsOnlyTheEventsAfterACursor() {
+    Ottla stopped;
+    try (Ottla kafka = Ottla.start()) {
+      kafka.createTopic("earlier");
+      String cursor = EventCursor.of(kafka);
+      kafka.createTopic("own");
+      String report = kafka.failureReportAfter(cursor);
+      assertTrue(report.contains("topic own"), report);
+      assertFalse(report.contains("topic earlier"), report);
+      stopped = kafka;
+    }
+    assertEquals("", EventCursor.of(stopped));
   }
 
   @Test

@@ -4,7 +4,7 @@ import dev.ottla.Ottla;
 import dev.ottla.ResetOptions;
 import dev.ottla.TopicSummary;
 import dev.ottla.internal.ClusterRecovery;
-import java.time.Instant;
+import dev.ottla.internal.EventCursor;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -14,7 +14,7 @@ final class BrokerUse {
   private final OttlaTest options;
   private final Ottla broker;
   private final Set<String> lastingTopics = new HashSet<>(Set.of("_schemas"));
-  private final Instant start;
+  private final String start;
 
   BrokerUse(OttlaTest options, Ottla broker) {
     this.options = options;
@@ -24,7 +24,7 @@ final class BrokerUse {
       lastingTopics.addAll(List.of(options.keepTopics()));
       broker.topics().forEach(topic -> lastingTopics.add(topic.name()));
     }
-    this.start = Instant.now();
+    this.start = EventCursor.of(broker);
   }
 
   Ottla broker() {
@@ -33,7 +33,7 @@ final class BrokerUse {
 
   /** Describes what has happened in the broker during this use. */
   String report() {
-    return broker.failureReport(start);
+    return broker.failureReportAfter(start);
   }
 
   /** Undoes what a reset does not: it keeps new topics, and needs every broker. */

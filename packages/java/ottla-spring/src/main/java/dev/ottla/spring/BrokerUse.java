@@ -6,7 +6,7 @@ import dev.ottla.Ottla;
 import dev.ottla.OttlaException;
 import dev.ottla.ResetOptions;
 import dev.ottla.internal.ClusterRecovery;
-import java.time.Instant;
+import dev.ottla.internal.EventCursor;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
@@ -23,26 +23,26 @@ final class BrokerUse {
 
   private final Ottla broker;
   private final boolean resets;
-  private final Instant start;
+  private final String start;
 
   /** The annotation is null for a broker that it did not start. */
   BrokerUse(Ottla broker, EmbeddedOttla annotation, UnaryOperator<String> placeholders) {
     this.broker = broker;
     this.resets = annotation != null && annotation.reset();
     if (resets) {
-      STARTUP_REJECTIONS.computeIfAbsent(broker, unused -> rejectionsBefore(Instant.MAX));
+      STARTUP_REJECTIONS.computeIfAbsent(broker, unused -> rejectionsBefore(null));
       String[] kept = Arrays.stream(annotation.keepTopics()).map(placeholders).toArray(String[]::new);
       // Topics are emptied and never deleted, because running listeners could skip records of a recreated topic.
       broker.reset(new ResetOptions().keepTopics(kept).schemas(annotation.resetSchemas()));
     }
-    this.start = Instant.now();
+    this.start = EventCursor.of(broker);
   }
 
   /** The failure is null if the test has passed. */
   void end(Throwable failure) {
     if (failure != null) {
       String earlier = resets ? STARTUP_REJECTIONS.get(broker) : rejectionsBefore(start);
-      failure.addSuppressed(new Report(broker.failureReport(start) + earlier));
+      failure.addSuppressed(new Report(broker.failureReportAfter(start) + earlier));
     }
     if (resets && broker.isRunning()) {
       // A test that has timed out leaves an interrupt, which would prevent the recovery.
@@ -51,11 +51,14 @@ final class BrokerUse {
     }
   }
 
-  /** KafkaAdmin only logs a topic that it cannot create, and the tests then fail for no visible reason. */
-  private String rejectionsBefore(Instant time) {
+  /** KafkaAdmin only logs a topic that it cannot create, and the tests then fail for no visible reason. A null cursor means now. */
+  private String rejectionsBefore(String cursor) {
     try {
-      List<String> events = broker.events(new EventQuery().kind("request-rejected", "access-denied", "login-denied")).stream()
-          .filter(event -> event.time().isBefore(time)).limit(SHOWN_REJECTIONS).map(KafkaEvent::toString).toList();
+      EventQuery rejections = new EventQuery().kind("request-rejected", "access-denied", "login-denied");
+      List<KafkaEvent> all = broker.events(rejections);
+      List<KafkaEvent> later = cursor == null ? List.of() : broker.eventPage(rejections.after(cursor)).events();
+      List<String> events =
+          all.stream().filter(event -> !later.contains(event)).limit(SHOWN_REJECTIONS).map(KafkaEvent::toString).toList();
       return events.isEmpty() ? "" : "\nRejected before this test:\n  " + String.join("\n  ", events);
     } catch (OttlaException e) {
       return "\nEarlier events are not available (" + e.code() + ").";
