@@ -52,7 +52,7 @@ export function* deleteOldSegments(log: LogState, highWatermark: () => Offset | 
   } catch (error) {
     log.diskFailed(error);
   } finally {
-    log.environment.pendingRemovals.removeFilesLater(paths, log.config.fileDeleteDelayMs);
+    finishDeletion(log, paths);
   }
   return count;
 }
@@ -77,8 +77,18 @@ export function deleteSegmentsBefore(log: LogState, offset: Offset): number {
   } catch (error) {
     log.diskFailed(error);
   }
-  log.environment.pendingRemovals.removeFilesLater(paths, log.config.fileDeleteDelayMs);
+  finishDeletion(log, paths);
   return count;
+}
+
+/**
+ * The checkpoint keeps the log start offset until the folder is synced, and meanwhile a start would empty a folder that was
+ * restored from an older copy. A log may never become idle, so the sync begins at once.
+ */
+function finishDeletion(log: LogState, paths: readonly string[]): void {
+  log.environment.pendingRemovals.removeFilesLater(paths, log.config.fileDeleteDelayMs);
+  if (paths.length === 0 || log.offline) return;
+  log.writer.sync({ isBackground: true }).catch(() => {}); // The writer has already reported the error.
 }
 
 /**
@@ -150,7 +160,6 @@ function deleteOldest(log: LogState, paths: string[]): boolean {
   log.sizeInBytes -= segment.size;
   log.writer.forgetSegment(segment);
   log.writer.addUnsyncedPath(log.directory);
-  log.environment.logChanged(log.topicPartition);
   if (failure !== null) throw failure;
   log.heldWork?.delete('deletion of a segment');
   paths.push(...renames.newPaths);

@@ -98,6 +98,17 @@ test.each([
   ['a clean stop', ({ directory }: Scene) => directory.close({ brokerEpoch: 1 })],
   ['a kill of an idle broker', ({ wait }: Scene) => wait(70_000)],
   [
+    'a kill while the partition is written',
+    async ({ directory, log, wait }: Scene) => {
+      log.updateConfig({ ...log.config, segmentBytes: 1_000_000 });
+      for (const value of ['d', 'e', 'f']) {
+        await append(log, batchOf([value]));
+        await wait(IDLE_MS);
+      }
+      directory.checkpoint();
+    },
+  ],
+  [
     'a kill with a new leader epoch that is not synced',
     async ({ directory, log, wait }: Scene) => {
       log.roll();
