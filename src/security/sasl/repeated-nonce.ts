@@ -29,8 +29,9 @@ export class RepeatedNonces {
     this.#options = options;
   }
 
-  /** Reports a login that repeated its nonce. Throws SaslError if it is refused. */
-  admit(clientId: string | null | undefined, clientAddress: string): void {
+  /** Reports a login that repeated its nonce. If it is refused, this sets the attempt's cause and throws SaslError. */
+  admit(attempt: { readonly clientId?: string | null; cause?: string }, clientAddress: string): void {
+    const { clientId } = attempt;
     const { events, setting, remedy } = this.#options;
     const repeatKey = JSON.stringify(['nonce', clientAddress, clientId?.slice(0, TEXT_LENGTH_MAX)]);
     const isLogged = this.#loggedClients.has(repeatKey);
@@ -51,6 +52,8 @@ export class RepeatedNonces {
       repeatKey,
     });
 
-    if (refusal !== null) throw new SaslError(`the client ${refusal}`);
+    if (refusal === null) return;
+    attempt.cause = 'repeated-nonce';
+    throw new SaslError(`the client ${refusal}`);
   }
 }

@@ -72,7 +72,7 @@ export interface LoginAttempt {
   clientId?: string | null;
   mechanism?: string;
   error?: ErrorName;
-  cause?: 'session-expired' | 'renewal-refused';
+  cause?: 'session-expired' | 'renewal-refused' | 'repeated-nonce';
   setting?: string | undefined;
 }
 
@@ -275,7 +275,7 @@ export class SaslSession {
     try {
       if (this.#announcedFailure !== null) throw this.#announcedFailure;
       step = await exchange(request?.body.authBytes ?? frame);
-      if (step.repeatsNonce) this.#listener.repeatedNonces.admit(this.attempt.clientId, this.#peer.clientAddress);
+      if (step.repeatsNonce) this.#listener.repeatedNonces.admit(this.attempt, this.#peer.clientAddress);
       if (step.identity !== undefined && this.#terms?.refuseRenewals && (await this.#terms.claimRefusal?.())) {
         this.attempt.cause = 'renewal-refused';
         throw new SaslError(`a test refused the renewal of ${loggedName(step.identity.principal)} with refuseRenewals`);

@@ -106,6 +106,7 @@ function adviceOf({ kind, error, details }: KafkaEvent): string | undefined {
       return "Correct the client's AWS region.";
     case 'login-denied':
       if (details['cause'] === 'session-expired') return 'Use a client that re-authenticates, or let it reconnect.';
+      if (details['cause'] === 'repeated-nonce') return 'Upgrade the client.';
       if (details['cause'] === 'renewal-refused') return 'A test asked for this. Check that the client recovers.';
       return "Check the client's credentials, and that its TLS and SASL settings match the listener.";
     case 'streams-group-blocked':

@@ -51,10 +51,13 @@ test.each<[Settings, string]>([
   [MINIMAL_SHORTCUTS, `set ${OLD_CLIENTS}=true`],
   [{ ...NO_SHORTCUTS, [RELEASE]: '4.0' }, 'emulate a release before 4.0'],
 ])('a repeated nonce is refused with %j, and the way out is to %s', async (settings, remedy) => {
-  const { logIn, events } = await start(settings);
+  const { broker, logIn, events } = await start(settings);
   const advice = expect.stringContaining(`upgrade to librdkafka 2.6.1 or later, or ${remedy}`);
   expect(await logIn('secret', REPEATING)).toMatchObject({ errorCode: 58, errorMessage: advice });
   expect(await events()).toMatchObject([{ message: advice }]);
+  await expect
+    .poll(async () => (await broker.explain()).findings)
+    .toMatchObject([{ cause: 'login-denied', remedy: 'Upgrade the client.' }]);
   expect(await logIn('secret')).toMatchObject({ errorCode: 0 });
 });
 
