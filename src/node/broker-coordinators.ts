@@ -186,6 +186,7 @@ export class BrokerCoordinators {
       ...changedPartitions.filter(({ previous }) => previous === null).map(({ topic }) => topic.name),
     ]);
     this.groups.topicsChanged([...changedTopics], createdTopics.length > 0 ? image.highestOffset : null);
+    this.unassigned.topicsDeleted(deletedTopics);
     this.unassigned.partitionsChanged(changedPartitions);
     for (const topic of createdTopics) {
       if (this.#coordinatorOf(topic.name) !== null) this.newLeaders.topicCreated(topic);

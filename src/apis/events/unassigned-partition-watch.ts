@@ -18,11 +18,13 @@ import {
   type GroupCoordinator,
 } from '../../coordinator/group/group-coordinator.ts';
 import type { PartitionChange } from '../../metadata/metadata-delta.ts';
-import type { MetadataImage } from '../../metadata/metadata-image.ts';
+import type { MetadataImage, TopicImage } from '../../metadata/metadata-image.ts';
 import { WireError } from '../../wire/wire-error.ts';
+import { addBounded } from '../evidence/noted-client.ts';
 import { MissedTopics } from './missed-topics.ts';
 
 const CHECK_INTERVAL_MS = 3000;
+const DELETED_TOPICS_MAX = 1000;
 
 interface Dependencies {
   readonly groups: Pick<GroupCoordinator, 'listGroups' | 'describeGroups'>;
@@ -48,10 +50,17 @@ export class UnassignedPartitionWatch {
   readonly missedTopics = new MissedTopics();
   readonly #dependencies: Dependencies;
   readonly #byTopic = new Map<string, Growth>();
+  /** The partition count that each deleted topic had. */
+  readonly #formerCounts = new Map<string, number>();
   #nextCheck: TimerHandle | null = null;
 
   constructor(dependencies: Dependencies) {
     this.#dependencies = dependencies;
+  }
+
+  topicsDeleted(topics: readonly TopicImage[]): void {
+    for (const { name, partitions } of topics)
+      addBounded(this.#formerCounts, name, partitions.size, DELETED_TOPICS_MAX);
   }
 
   partitionsChanged(changes: readonly PartitionChange[]): void {
@@ -124,8 +133,10 @@ export class UnassignedPartitionWatch {
         if (gap === undefined) continue;
         const { firstLatestPartition, changedMs } = this.#byTopic.get(topic)!;
         for (const partition of partitions) gap.delete(partition);
-        const knowsChange = assignedMs >= changedMs && partitions.some((each) => each >= firstLatestPartition);
-        if (knowsChange) gaps.delete(topic);
+        if (!partitions.some((each) => each >= firstLatestPartition)) continue;
+        // An older assignment was made for the deleted topic, so the assignor has left out partitions of that on purpose.
+        const knownCount = assignedMs >= changedMs ? Infinity : (this.#formerCounts.get(topic) ?? 0);
+        for (const partition of gap) if (partition < knownCount) gap.delete(partition);
       }
     }
     for (const [topic, gap] of gaps) {

@@ -58,7 +58,7 @@ test('an assignment from before a topic was recreated does not show that the gro
   const client = await clientOf(kafka.bootstrapServers);
   // Unlike a library, this member never rejoins by itself.
   const join = async (topic, partitions) => {
-    await kafka.createTopic(topic, { partitions: partitions.length });
+    await kafka.createTopic(topic, { partitions: 2 });
     const metadata = AssignerProtocol.MemberMetadata.encode({ version: 0, topics: [topic] });
     const assignment = AssignerProtocol.MemberAssignment.encode({ version: 0, assignment: { [topic]: partitions } });
     const protocols = [{ name: 'range', metadata }];
@@ -75,8 +75,8 @@ test('an assignment from before a topic was recreated does not show that the gro
       assignments: [{ memberId, assignment }],
     });
   };
-  const newCounts = { fewer: 1, same: 2, grown: 1, more: 4 };
-  for (const topic of Object.keys(newCounts)) await join(topic, [0, 1]);
+  const newCounts = { partial: 2, fewer: 1, same: 2, grown: 1, more: 4 };
+  for (const topic of Object.keys(newCounts)) await join(topic, topic === 'partial' ? [0] : [0, 1]);
 
   for (const [topic, partitions] of Object.entries(newCounts)) {
     await kafka.deleteTopic(topic);
