@@ -12,6 +12,7 @@ import (
 
 const (
 	loggedEventsMax = 50
+	cursorTimeout   = 2 * time.Second
 	eventsTimeout   = 30 * time.Second
 	explainTimeout  = 5 * time.Second
 )
@@ -69,9 +70,9 @@ func (b *Broker) For(t testing.TB) *Kafka {
 }
 
 // eventCursor marks the start of a test in the broker's order of events, because the test's clock may be fake. A broker that
-// does not respond must not fail the test, and the empty cursor precedes all events.
+// does not respond must not fail or stall the test, and the empty cursor precedes all events.
 func (b *Broker) eventCursor() string {
-	ctx, cancel := context.WithTimeout(context.Background(), eventsTimeout)
+	ctx, cancel := context.WithTimeout(context.Background(), cursorTimeout)
 	defer cancel()
 	page, err := b.Events(ctx, EventFilter{Limit: 1})
 	if err != nil {

@@ -2,10 +2,13 @@
 
 import os
 import sysconfig
+import threading
+from types import SimpleNamespace
 
 import pytest
 
 from ottla import Broker
+from ottla._report import event_cursor
 
 
 def test_explain_returns_the_findings_of_a_group(ottla):
@@ -116,3 +119,26 @@ def test_a_suggested_command_uses_the_script_on_the_path(monkeypatch):
     monkeypatch.delenv("UV", raising=False)
     with Broker.start() as broker:
         assert broker.info().cli_program == "ottla"
+
+
+def test_a_report_omits_the_events_of_a_test_that_requested_the_broker_at_run_time(pytester):
+    pytester.makepyfile("""
+        def test_passes(request):
+            request.getfixturevalue("ottla_session").create_topic("earlier")
+
+        def test_fails(ottla_session):
+            ottla_session.create_topic("own")
+            assert False
+    """)
+    result = pytester.runpytest_subprocess("-p", "no:asyncio")
+    result.assert_outcomes(passed=1, failed=1)
+    result.stdout.fnmatch_lines(["*- Ottla events -*", "*topic own*"])
+    result.stdout.no_fnmatch_line("*topic earlier*")
+
+
+def test_a_broker_that_hangs_does_not_keep_a_test_from_starting():
+    released = threading.Event()
+    try:
+        assert event_cursor(SimpleNamespace(event_page=lambda limit: released.wait())) is None
+    finally:
+        released.set()

@@ -2,6 +2,7 @@
 
 import contextlib
 import threading
+from collections.abc import Callable
 from datetime import datetime
 
 from ._broker import Broker
@@ -10,16 +11,13 @@ from ._errors import OttlaError
 from .models import Event, FaultStatus
 
 _EVENTS_MAX = 50
+_CURSOR_TIMEOUT_SECONDS = 2
 _EXPLAIN_TIMEOUT_SECONDS = 5
 
 
 def event_cursor(broker: Broker) -> str | None:
     """Marks the start of a test in the broker's order of events, because the test may have faked its clock."""
-    try:
-        return broker.event_page(limit=1).cursor
-    except Exception:
-        # A plugin that blocks or replays HTTP raises its own errors, which must not fail the test.
-        return None
+    return _attempt(lambda: broker.event_page(limit=1).cursor, _CURSOR_TIMEOUT_SECONDS) or None
 
 
 def report_sections(broker: Broker, after: str | None) -> list[tuple[str, str]]:
@@ -47,21 +45,28 @@ def _describe_activity(broker: Broker, after: str | None) -> str:
 
 
 def _describe_findings(broker: Broker) -> str | None:
-    """An explanation must not hide the test's own failure, so one that fails is empty, and a slow one is None."""
+    def explain() -> str:
+        try:
+            return broker.explain(relevant=True).text
+        except OttlaError:
+            # An older broker refuses the option.
+            return broker.explain().text
+
+    return _attempt(explain, _EXPLAIN_TIMEOUT_SECONDS)
+
+
+def _attempt(call: Callable[[], str], timeout_seconds: float) -> str | None:
+    """The report must not fail or stall a test, so a call that fails gives an empty text, and a slow one gives None."""
     text = ""
 
-    def explain() -> None:
+    def run() -> None:
         nonlocal text
         with contextlib.suppress(Exception):
-            try:
-                text = broker.explain(relevant=True).text
-            except OttlaError:
-                # An older broker refuses the option.
-                text = broker.explain().text
+            text = call()
 
-    thread = threading.Thread(target=explain, name="ottla-explain", daemon=True)
+    thread = threading.Thread(target=run, name="ottla-report", daemon=True)
     thread.start()
-    thread.join(_EXPLAIN_TIMEOUT_SECONDS)
+    thread.join(timeout_seconds)
     return None if thread.is_alive() else text
 
 

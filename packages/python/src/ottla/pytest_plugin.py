@@ -3,7 +3,7 @@
 import inspect
 from collections.abc import Generator, Iterator, Mapping
 from typing import Any
-from weakref import WeakSet
+from weakref import WeakKeyDictionary
 
 import pytest
 
@@ -16,8 +16,8 @@ from ._report import event_cursor, report_sections
 _RESET_DEFAULTS = {"delete_topics": True, "keep_topics": (), "reset_schemas": False}
 _OPTION_NAMES = [*inspect.signature(Broker.start).parameters, *_RESET_DEFAULTS]
 _BROKER = pytest.StashKey[Broker]()
-_USED_BROKERS = pytest.StashKey[WeakSet[Broker]]()
-_CURSORS = pytest.StashKey[dict[Broker, str | None]]()
+# For each broker that `ottla_session` has returned, the event cursor at the start of the current test.
+_CURSORS = pytest.StashKey[WeakKeyDictionary[Broker, str | None]]()
 
 
 def pytest_addoption(parser: pytest.Parser) -> None:
@@ -26,6 +26,7 @@ def pytest_addoption(parser: pytest.Parser) -> None:
 
 
 def pytest_configure(config: pytest.Config) -> None:
+    config.stash[_CURSORS] = WeakKeyDictionary()
     config.addinivalue_line(
         "markers",
         "ottla(**options): the options of ottla.Broker.start for this test, and delete_topics, keep_topics and "
@@ -77,21 +78,30 @@ def async_ottla(ottla: Broker) -> AsyncBroker:
 def pytest_runtest_setup(item: pytest.Item) -> None:
     # The events of the test's fixtures count too, so it is not yet known which broker it will get.
     if "ottla_session" in getattr(item, "fixturenames", ()):
-        item.stash[_CURSORS] = {broker: event_cursor(broker) for broker in item.config.stash.get(_USED_BROKERS, ())}
+        cursors = item.config.stash[_CURSORS]
+        cursors.update({broker: event_cursor(broker) for broker in cursors})
+
+
+@pytest.hookimpl(hookwrapper=True)
+def pytest_fixture_setup(fixturedef: Any, request: pytest.FixtureRequest) -> Generator[None, Any, None]:
+    outcome = yield
+    # A project may override the fixture, and return a broker that already has events.
+    broker = outcome.get_result() if fixturedef.argname == "ottla_session" and outcome.excinfo is None else None
+    cursors = request.config.stash[_CURSORS]
+    if isinstance(broker, Broker) and broker not in cursors:
+        cursors[broker] = event_cursor(broker)
 
 
 @pytest.hookimpl(hookwrapper=True)
 def pytest_runtest_makereport(item: pytest.Item) -> Generator[None, Any, None]:
     report: pytest.TestReport = (yield).get_result()
-    broker = item.stash.get(_BROKER, None) or (getattr(item, "funcargs", None) or {}).get("ottla_session")
-    if not isinstance(broker, Broker):
+    if not report.failed:
         return
-    item.config.stash.setdefault(_USED_BROKERS, WeakSet()).add(broker)
-
+    broker = item.stash.get(_BROKER, None) or (getattr(item, "funcargs", None) or {}).get("ottla_session")
     # After the last test's teardown, the pool has stopped the broker.
-    if report.failed and (broker.running or report.when != "teardown"):
+    if isinstance(broker, Broker) and (broker.running or report.when != "teardown"):
         was_reset = _BROKER in item.stash
-        after = None if was_reset else item.stash.get(_CURSORS, {}).get(broker)
+        after = None if was_reset else item.config.stash[_CURSORS].get(broker)
         report.sections.extend(report_sections(broker, after))
 
 
