@@ -20,6 +20,7 @@ import type { TimeBudget } from '../base/time-budget.ts';
 import type { SaslListener } from '../security/sasl/sasl-session.ts';
 import type { ConnectionContext } from '../wire/connection-context.ts';
 import { AcceptQueue, discard } from './accept-queue.ts';
+import { type ClientMessage, clientChannel } from './client-channel.ts';
 import { Connection, type Dispatch } from './connection.ts';
 import type { ConnectionLimits } from './connection-limits.ts';
 import type { HttpService } from './http-connection.ts';
@@ -440,6 +441,7 @@ export class SocketServer {
       buffers: this.#options.buffers,
     });
     this.#connections.add(connection);
+    clientChannel.publish({ peer } satisfies ClientMessage);
     const exempt = this.#options.trackConnection?.(socket);
     if (exempt !== undefined) {
       peer.detach = () => {

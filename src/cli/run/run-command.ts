@@ -1,5 +1,6 @@
 /** Runs `ottla run`. Standard input and standard output belong to the user's command. */
 
+import { isatty } from 'node:tty';
 import { errorMessage, errorStack } from '../../base/error-text.ts';
 import { suggestionOf } from '../../base/event-text.ts';
 import { OttlaError } from '../../base/ottla-error.ts';
@@ -16,16 +17,16 @@ import { portHolderNote } from '../found-broker.ts';
 import type { Managed } from '../managed/managed-start.ts';
 import { prepareForLoad } from '../process-tuning.ts';
 import { STOP_SIGNALS } from '../stop-signals.ts';
-import { watchForClients } from './client-watch.ts';
+import { type Usage, watchForClients } from './client-watch.ts';
 import { runInForeground } from './foreground.ts';
 import { exitAfterSignal, exitCodeOfSignal } from './signal-exit.ts';
-import { printShortcutMode, startTemporaryBroker } from './temporary-broker.ts';
+import { printShortcutMode, startTemporaryBroker, type TemporaryBroker } from './temporary-broker.ts';
 
 const PROBLEMS_MAX = 20;
 const UNUSED_ADVICE = `\
-  - If a tool drops KAFKA_* and OTTLA_* variables, pass them on: passThroughEnv in Turborepo, pass_env in tox.
+If a tool drops KAFKA_* and OTTLA_* variables, pass them on: passThroughEnv in Turborepo, pass_env in tox.
   - If a tool replaces them from a .env file, as env-cmd does, put "ottla run" after that tool.
-  - If the application reads another variable, add --env NAME. If its address is fixed, add --port.`;
+  - If the application reads another variable, add --env NAME.`;
 
 export async function runWithBroker(command: RunCommand): Promise<never> {
   let isRunning = false;
@@ -35,15 +36,16 @@ export async function runWithBroker(command: RunCommand): Promise<never> {
       received = signal;
       if (!isRunning) exitAfterSignal(signal);
     });
-  const isUnused = watchForClients();
-  const { managed, backend, environment, ignoredPort, warnOfSparedClients } = await startTemporaryBroker(
-    command.start,
-    command,
-  ).catch(async (error: unknown) => {
+
+  const usageOf = watchForClients();
+  const broker = await startTemporaryBroker(command.start, command).catch(async (error: unknown) => {
     report(error instanceof OttlaError ? error.message + (await portHolderNote(error)) : errorStack(error));
     process.exit(1);
   });
+  const { managed, backend, environment, httpUrl } = broker;
   printShortcutMode(managed);
+  if (httpUrl !== null && isatty(STDERR)) report(`console at ${httpUrl}`);
+
   isRunning = true;
   const running = runInForeground(command.words, environment);
   prepareForLoad(managed.links().home.config);
@@ -56,27 +58,39 @@ export async function runWithBroker(command: RunCommand): Promise<never> {
     process.exit(error.code === 'ENOENT' ? 127 : 126);
   });
   isRunning = false;
+
+  const usage = usageOf();
   if (code !== 0) {
     const reported = await reportProblems(backend).catch((error) =>
       report(`cannot read the broker's events: ${errorMessage(error)}`),
     );
     // A person who stops the command knows why its consumers have gone.
-    if (received === undefined && !isUnused()) {
+    if (received === undefined && usage === 'client') {
       await reportInjectedErrors(managed).catch(() => undefined);
       await reportFindings(backend, reported ?? []);
     }
   }
-  if (isUnused()) report(unusedWarning(ignoredPort));
-  else await warnOfSparedClients();
+  if (usage === 'client') await broker.warnOfSparedClients();
+  else report(unusedWarning(broker, usage));
+
   if (received !== undefined && code === exitCodeOfSignal(received)) exitAfterSignal(received);
   process.exit(code);
 }
 
-function unusedWarning(ignoredPort: number | undefined): string {
+function unusedWarning({ ignoredPort, ignoredListeners, httpUrl }: TemporaryBroker, usage: Usage): string {
+  const causes: string[] = [];
+  if (usage === 'console' && httpUrl?.startsWith('https:'))
+    causes.push("A client that rejects the broker's certificate looks like the browser that opened the console.");
+  if (ignoredListeners !== null) causes.push(ignoredListeners);
+  else if (ignoredPort !== undefined)
+    causes.push(
+      `"ottla run" did not use port ${ignoredPort} of the project file. If the tests connect to it, add --port ${ignoredPort}.`,
+    );
+
   const start = 'warning: no client connected to this broker, so the command may have used another one';
-  if (ignoredPort === undefined) return `${start}, such as localhost:9092.\n${UNUSED_ADVICE}`;
-  const port = `"ottla run" did not use port ${ignoredPort} of the project file. If the tests connect to it, add --port ${ignoredPort}.`;
-  return `${start}.\n  - ${port}\n${UNUSED_ADVICE}`;
+  const heading = causes.length === 0 ? `${start}, such as localhost:9092.` : `${start}.`;
+  const fixedAddress = ignoredListeners === null ? ' If its address is fixed, add --port.' : '';
+  return [heading, ...causes, UNUSED_ADVICE + fixedAddress].join('\n  - ');
 }
 
 /** Returns the kinds of the events that it has listed. */

@@ -19,6 +19,7 @@ import { readyLine } from '../managed/ready-line.ts';
 import { notify } from '../start-flags.ts';
 import { allowTokenUrl, trustAuthority } from './added-trust.ts';
 import { brokerVariables } from './environment.ts';
+import { blamesListenerSettings, ignoredListenersOf, ignoredPortOf } from './ignored-addresses.ts';
 import type { BrokerArguments } from './run-arguments.ts';
 
 const ADVICE_TIMEOUT_MS = 3000;
@@ -31,6 +32,9 @@ export interface TemporaryBroker {
   readonly environment: NodeJS.ProcessEnv;
   /** The project file's port, if the broker has another. */
   readonly ignoredPort: number | undefined;
+  /** What the start said about the project file's listeners, if it left them out. */
+  readonly ignoredListeners: string | null;
+  readonly httpUrl: string | null;
   /** Warns of the calls that fail on Kafka, if that shows only in the notes of several brokers together. */
   readonly warnOfSparedClients: () => Promise<void>;
 }
@@ -42,10 +46,14 @@ export function startTemporaryBroker(
   syntax: FrontEnd['syntax'] = 'flags',
 ): Promise<TemporaryBroker> {
   return withPlan(given, { ...FRONT_ENDS.temporary, syntax, notify }, async (plan) => {
+    const ignoredListeners = ignoredListenersOf(plan);
+    if (ignoredListeners !== null) notify(ignoredListeners);
+
     let hasStarted = false;
     const log = createLogger({ pretty: true, descriptor: STDERR });
     let hasAdvised = false;
-    const showsWarning = (fields: { advice?: unknown } = {}): boolean => {
+    const showsWarning = (fields: { advice?: unknown; names?: unknown } = {}): boolean => {
+      if (ignoredListeners !== null && blamesListenerSettings(plan, fields)) return false;
       if (hasAdvised || fields.advice !== FAILS_ON_KAFKA) return !hasStarted;
       hasAdvised = true;
       return true;
@@ -76,9 +84,8 @@ export function startTemporaryBroker(
     // The command may have left brokers down or paused, which must not change or delay its result.
     const warnOfSparedClients = (): Promise<void> =>
       Promise.race([warnFromAdvice().catch(() => undefined), sleep(systemTimer, ADVICE_TIMEOUT_MS)]);
-    const filePort = plan.file?.options.port;
-    const ignoredPort = filePort && filePort !== plan.port ? filePort : undefined;
-    return { managed, backend, environment, ignoredPort, warnOfSparedClients };
+    const ignored = { ignoredPort: ignoredPortOf(plan), ignoredListeners };
+    return { managed, backend, environment, httpUrl: ready.httpUrl, ...ignored, warnOfSparedClients };
   });
 }
 

@@ -91,9 +91,14 @@ export class NodeTls {
       this.#use(listener, loaded);
       for (const warning of loaded.warnings) logger.warn(warning, { listener: listener.name });
     }
+    const stores = (['ssl.keystore.location', 'ssl.keystore.key'] as const).filter((name) =>
+      brokerConfig.node.isSet(name),
+    );
     if (this.#listeners.length > 0) brokerConfig.addResourceCheck((next, names) => this.#check(next, names));
-    else if (brokerConfig.node.isSet('ssl.keystore.location') || brokerConfig.node.isSet('ssl.keystore.key')) {
-      logger.warn('a key store is configured, but no listener uses SSL or SASL_SSL, so nothing is encrypted');
+    else if (stores.length > 0) {
+      logger.warn('a key store is configured, but no listener uses SSL or SASL_SSL, so nothing is encrypted', {
+        names: stores,
+      });
     }
   }
 

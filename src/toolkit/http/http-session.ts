@@ -2,6 +2,7 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { Duplex } from 'node:stream';
 import type { Timer, TimerHandle } from '../../base/clock.ts';
+import { type ClientMessage, clientChannel } from '../../net/client-channel.ts';
 import type { HttpHandler } from '../../net/http-connection.ts';
 import type { ConnectionContext } from '../../wire/connection-context.ts';
 import { TestkitError } from '../public/errors.ts';
@@ -65,6 +66,7 @@ export class HttpSession implements HttpHandler {
       this.#stream.destroy();
       return;
     }
+    clientChannel.publish({ peer: this.#peer, request } satisfies ClientMessage);
     this.#deadline?.cancel();
     response.once('finish', () => {
       this.#queue.shift();

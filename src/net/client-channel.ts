@@ -1,0 +1,12 @@
+/** Tells `ottla run` who uses its broker, because a browser with the console is not a client of the command. */
+import { channel } from 'node:diagnostics_channel';
+import type { IncomingMessage } from 'node:http';
+import type { ConnectionContext } from '../wire/connection-context.ts';
+
+/** It is published once when a connection is ready to be read, and again with each of its HTTP requests. */
+export interface ClientMessage {
+  readonly peer: ConnectionContext;
+  readonly request?: IncomingMessage;
+}
+
+export const clientChannel = channel('ottla.client');

@@ -1,0 +1,72 @@
+// What `ottla run` says about its console, and about the listeners of a project file.
+import { spawnSync } from 'node:child_process';
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, onTestFinished, test } from 'vitest';
+import { ottlaMainPath } from '../support/clusters/brokers.ts';
+import { newCertificates } from '../support/clusters/secured.ts';
+import { freePort, run, temporaryFolder } from '../support/processes.ts';
+
+const node = process.execPath;
+const hasScript = spawnSync('script', ['--version']).status === 0;
+const UNUSED = 'no client connected';
+
+function project(files: Record<string, string> = {}) {
+  const { path: cwd, remove } = temporaryFolder('run');
+  onTestFinished(remove);
+  for (const [name, text] of Object.entries(files)) writeFileSync(join(cwd, name), text);
+  return (...args: string[]) => run(node, [ottlaMainPath(), 'run', ...args], { cwd });
+}
+
+test.runIf(hasScript)("prints the console's address on a terminal, if there is a console", async () => {
+  const onTerminal = async (flags: string) => {
+    const command = `"${node}" "${ottlaMainPath()}" run --no-project ${flags} --env 'URL={httpUrl}' -- printenv URL`;
+    return (await run('script', ['-qec', command, '/dev/null'])).stdout;
+  };
+  expect(await onTerminal('')).toMatch(/^ottla: console at (http:\S+)\r\n\1\r\n/);
+  expect(await onTerminal('--override ottla.http.enable=false')).not.toContain('console');
+  expect((await project()('--', node, '-e', '')).stderr).not.toContain('console');
+});
+
+/** Like a browser, this opens a spare connection and, with TLS, first rejects the certificate. */
+const BROWSER = `
+  const url = new URL(JSON.parse(process.env.OTTLA_BROKER_INFO).httpUrl);
+  const get = (options) => new Promise((resolve) =>
+    require(url.protocol.slice(0, -1)).get(url, options, (response) => resolve(response.resume())).on('error', resolve));
+  const headers = { 'sec-fetch-site': 'none', accept: 'text/html' };
+  require('net').connect(url.port, url.hostname).unref();
+  const visit = get({ headers }).then(() => get({ headers, rejectUnauthorized: false }));`;
+
+test.each([[[]], [['--tls']], [['--brokers', '3']]])('with %j, the console is no client', async (flags) => {
+  const ottla = project();
+  const stderrAfter = async (action: string) =>
+    (await ottla(...flags, '--', node, '-e', `${BROWSER} visit.then(() => ${action})`)).stderr;
+  expect(await stderrAfter('null')).toContain(UNUSED);
+  expect(await stderrAfter('get({ rejectUnauthorized: false })')).not.toContain(UNUSED);
+  const topics = JSON.stringify([ottlaMainPath(), 'topics']);
+  expect(await stderrAfter(`require('child_process').execFileSync(process.execPath, ${topics})`)).not.toContain(UNUSED);
+});
+
+test("names the flag that restores the file's listeners, and blames none of their settings", async () => {
+  const { keyPem, certificatePem } = await newCertificates();
+  const port = await freePort();
+  const listeners = `PLAINTEXT://127.0.0.1:0,SASL_SSL://127.0.0.1:${port}`;
+  const config = {
+    listeners,
+    'ssl.keystore.type': 'PEM',
+    'ssl.keystore.location': 'store.pem',
+    'sasl.enabled.mechanisms': 'PLAIN',
+    'listener.name.sasl_ssl.plain.sasl.jaas.config':
+      'org.apache.kafka.common.security.plain.PlainLoginModule required user_alice="secret";',
+  };
+  const ottla = project({ 'ottla.yaml': JSON.stringify({ config }), 'store.pem': keyPem + certificatePem });
+  const command = ['--', node, '-e', `require('net').connect(${port}, '127.0.0.1').unref()`];
+
+  const { exitCode, stderr } = await ottla(...command);
+  expect(exitCode).toBe(1);
+  expect(stderr.split('\n')[1]).toMatch(new RegExp(`listeners of ottla.yaml.*--override "?listeners=${listeners}`));
+  expect(stderr).not.toMatch(/WARN|--port/);
+
+  const restored = await ottla('--override', `listeners=${listeners}`, ...command);
+  expect(restored).toMatchObject({ exitCode: 0, stderr: expect.not.stringContaining('--override') });
+});
