@@ -13,6 +13,8 @@ export interface Site {
   readonly hostNames: ReadonlySet<string>;
 }
 
+const FORWARDER_ADVICE = "A forwarder, such as a reverse proxy, must pass on the browser's Host header with its port.";
+
 /** Throws an HttpError unless the request comes from a program, or from a page that this broker served. */
 export function assertSameSite({ headers, method }: IncomingMessage, { scheme, hostNames }: Site): void {
   const host = headers.host?.toLowerCase() ?? '';
@@ -24,18 +26,31 @@ export function assertSameSite({ headers, method }: IncomingMessage, { scheme, h
     throw forbidden(
       `The host name ${quoted(name)} is not accepted, to guard against DNS rebinding. Use localhost or an IP address ` +
         `in the URL or the Host header, add the name to ${ALLOWED_HOSTS_SETTING}, or advertise it with --advertise ` +
-        'or advertised.listeners.',
+        `or advertised.listeners. ${FORWARDER_ADVICE}`,
     );
   }
-  if (headers.origin !== undefined && headers.origin.toLowerCase() !== `${scheme}://${host}`) {
-    throw forbidden(`A page from ${quoted(headers.origin)} may not use this API. Call it from a server or a test.`);
-  }
+  if (headers.origin !== undefined) assertOwnOrigin(headers.origin, { scheme, host });
   // Browsers send no Origin for an image, a script or a frame. Only a link that the user follows may cross sites.
   const site = headers['sec-fetch-site'];
   const isLink = method === 'GET' && headers['sec-fetch-dest'] === 'document';
   if ((site === 'cross-site' || site === 'same-site') && !isLink) {
     throw forbidden('A page from another site may not use this API. Call it from a server or a test.');
   }
+}
+
+/** An `https` page may use a listener without TLS, because a forwarder may have ended it. The reverse is a downgrade. */
+function assertOwnOrigin(origin: string, { scheme, host }: { scheme: Site['scheme']; host: string }): void {
+  const page = origin.toLowerCase();
+  // A browser omits the default port, but a forwarder may add it to Host.
+  const isPageOf = (prefix: string, defaultPort: number): boolean =>
+    [page, `${page}:${defaultPort}`].includes(`${prefix}${host}`);
+  if (isPageOf('https://', 443)) return;
+
+  const refusal = `A page from ${quoted(origin)} may not use this API`;
+  if (!isPageOf('http://', 80)) {
+    throw forbidden(`${refusal} at ${quoted(host)}. Call it from a server or a test. ${FORWARDER_ADVICE}`);
+  }
+  if (scheme === 'https') throw forbidden(`${refusal}, because this listener uses TLS. Open the page with https.`);
 }
 
 /**

@@ -201,6 +201,12 @@ export const DIFFERENCES: readonly Difference[] = [
       'The test compares all warnings, and another one now says that its certificate lacks the advertised address.',
   },
   {
+    file: '1038990e:test/integration/control-api/http/requests.test.ts',
+    test: '"origin":"https://localhost:1"',
+    error: /expected 200 to be 403/,
+    reason: "A forwarder that ends TLS gives the console's own page this origin, so refusing it was a wrong result.",
+  },
+  {
     file: '1038990e:docs/start/test-frameworks.md, program 2',
     test: 'program 2',
     error: /for 1 record in topic "orders", but found none.*topic ordres was created/s,

@@ -92,7 +92,7 @@ describe('the guards against cross-origin requests', () => {
     [{ host: '127.0.0.1.site.test' }, 403],
     [{ host: 'localhost:1@site.test' }, 400],
     [{ host: 'localhost:1', origin: 'http://localhost:3000' }, 403],
-    [{ host: 'localhost:1', origin: 'https://localhost:1' }, 403],
+    [{ host: 'localhost:1', origin: 'https://localhost:1' }, 200],
     [{ origin: 'null' }, 403],
     [{ 'sec-fetch-site': 'cross-site', 'sec-fetch-dest': 'image' }, 403],
     [{ 'sec-fetch-site': 'same-site', 'sec-fetch-dest': 'iframe' }, 403],
