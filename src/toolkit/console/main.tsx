@@ -5,3 +5,4 @@ import { applyTheme, storedTheme } from './shell/theme.ts';
 
 applyTheme(storedTheme());
 render(<App />, document.getElementById('app')!);
+document.getElementById('not-loaded')?.remove();

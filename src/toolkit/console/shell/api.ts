@@ -53,9 +53,13 @@ export async function send(
     return { response, text: await response.text() };
   } catch {
     signal?.throwIfAborted();
-    isReachable.set(false);
-    throw new ApiError({ code: 'OTTLA_UNREACHABLE', message: 'The broker is not responding.' });
+    throw reportUnreachable();
   }
+}
+
+function reportUnreachable(): ApiError {
+  isReachable.set(false);
+  return new ApiError({ code: 'OTTLA_UNREACHABLE', message: 'The broker is not responding.' });
 }
 
 /** Returns the text of the response to a path below the API's root. Rejects with an ApiError unless it is aborted. */
@@ -63,6 +67,8 @@ export async function request(path: string, options: RequestOptions = {}): Promi
   const { response, text } = await send(`${API_ROOT}${path}`, options);
   if (response.ok) return text;
   const isJson = response.headers.get('content-type')?.startsWith('application/json') === true;
+  // A forwarder responds with one of these in place of a broker that is down.
+  if (!isJson && [502, 503].includes(response.status)) throw reportUnreachable();
   throw new ApiError(isJson ? JSON.parse(text) : { code: 'OTTLA_REQUEST_FAILED', message: `HTTP ${response.status}` });
 }
 

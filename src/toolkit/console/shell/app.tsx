@@ -1,6 +1,7 @@
 /** The frame around every view: navigation, the state of the connection, and the choice of view. */
 import type { JSX } from 'preact';
 import { useEffect, useErrorBoundary, useState } from 'preact/hooks';
+import { API_ROOT } from '../../control-api/http/routes.ts';
 import { ClientsView } from '../clients/clients-view.tsx';
 import { ClusterView } from '../cluster/cluster-view.tsx';
 import { GroupView } from '../groups/group-view.tsx';
@@ -16,7 +17,7 @@ import { Empty, Notice, Page } from '../ui/layout.tsx';
 import { Text } from '../ui/text.tsx';
 import { Toast } from '../ui/toast.tsx';
 import { isReachable } from './api.ts';
-import { broker, hasRestarted, watchBroker } from './broker.ts';
+import { broker, checkFailure, hasRestarted, watchBroker } from './broker.ts';
 import { href, type Route, useRoute } from './route.ts';
 import { useStore } from './store.ts';
 import { applyTheme, storedTheme, type Theme } from './theme.ts';
@@ -96,8 +97,17 @@ function View({ route }: { route: Route }): JSX.Element {
 
 function ConnectionNotice(): JSX.Element | null {
   const [reachable, restarted] = [useStore(isReachable), useStore(hasRestarted)];
+  const [index, failure] = [useStore(broker), useStore(checkFailure)];
   if (!reachable)
     return <Notice tone="warn">The broker is not responding. The page reconnects when it is back.</Notice>;
+  if (index === null && failure !== null) {
+    return (
+      <Notice tone="bad">
+        The console cannot read {API_ROOT}, and keeps trying. A forwarder must pass on every path, and the Host header
+        with its port. The error is: <Text value={failure} />
+      </Notice>
+    );
+  }
   if (!restarted) return null;
   return (
     <Notice>

@@ -10,6 +10,8 @@ const CHECK_TIMEOUT_MS = 10_000;
 
 /** Null until the first response. */
 export const broker = new Store<ApiIndex | null>(null);
+/** Why the latest check failed. */
+export const checkFailure = new Store<string | null>(null);
 /** Whether the broker has restarted since the page was loaded or the notice was dismissed. */
 export const hasRestarted = new Store(false);
 
@@ -22,7 +24,12 @@ export async function watchBroker(): Promise<never> {
 
 async function check(): Promise<void> {
   const signal = AbortSignal.timeout(CHECK_TIMEOUT_MS);
-  const current: ApiIndex | null = await request('', { signal }).then(JSON.parse, () => null);
+  const current: ApiIndex | null = await request('', { signal })
+    .then(JSON.parse)
+    .catch((error: Error) => {
+      checkFailure.set(error.message);
+      return null;
+    });
   if (current === null) {
     if (signal.aborted) isReachable.set(false);
     return;
