@@ -1255,6 +1255,20 @@ type FlowTopic struct {
 	Written bool `json:"written"`
 	// Read says whether a group or a reader that the caller may see is known to read it.
 	Read bool `json:"read"`
+	// LastWriteTime says when its log files were last written to. It is absent if it has no records.
+	LastWriteTime time.Time `json:"-"`
+}
+
+// UnmarshalJSON reads the form of the HTTP API.
+func (v *FlowTopic) UnmarshalJSON(data []byte) error {
+	type fields FlowTopic
+	decoded := struct {
+		*fields
+		LastWriteTime *int64 `json:"lastWriteTime"`
+	}{fields: (*fields)(v)}
+	err := json.Unmarshal(data, &decoded)
+	v.LastWriteTime = timeOrZero(decoded.LastWriteTime)
+	return err
 }
 
 // FlowClient is the clients with one ID and library that have written records, or that read without a group.

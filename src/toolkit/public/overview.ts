@@ -15,6 +15,8 @@ export interface FlowTopic {
   readonly written: boolean;
   /** Whether a group or a reader that the caller may see is known to read it. */
   readonly read: boolean;
+  /** When its log files were last written to, in milliseconds since the epoch. It is absent if it has no records. */
+  readonly lastWriteTime?: number;
 }
 
 /** The clients with one ID and library that have written records, or that read without a group. */

@@ -1,3 +1,4 @@
+import { setTimeout } from 'node:timers/promises';
 import { Consumer } from '@platformatic/kafka';
 import axe from 'axe-core';
 import { Kafka, logLevel, Partitioners } from 'kafkajs';
@@ -172,7 +173,7 @@ describe.skipIf(toolchain.kind === 'missing')(suiteTitle("the console's overview
     await expectItems(page, 'Groups', /^running /);
     await expectItems(page, 'Findings');
     await page.getByLabel('Ended groups').check();
-    await expectItems(page, 'Groups', /^running /, /^a /, /^b /, /^c /, /^d /, /^e /);
+    await expectItems(page, 'Groups', /^running /, ...Array(5).fill(/^[a-e] /));
 
     await kafka.produce('running', [{ value: 'v', timestamp: 1 }]);
     for (const [list, column] of [
@@ -182,6 +183,41 @@ describe.skipIf(toolchain.kind === 'missing')(suiteTitle("the console's overview
       await page.getByRole('link', { name: list, exact: true }).click();
       await page.getByRole('button', { name: column }).click();
       await expectTexts(rowsOf(page, list).getByRole('link').first()).toEqual(['running']);
+    }
+  });
+
+  test('shows the newest topic first, and moves no row while the user reads', { timeout: 120_000 }, async () => {
+    const kafka = await startTestkit('broker');
+    const client = new Kafka({ brokers: [kafka.bootstrapServers], logLevel: logLevel.NOTHING });
+    const producer = client.producer({ createPartitioner: Partitioners.DefaultPartitioner });
+    onTestFinished(() => producer.disconnect());
+    await producer.connect();
+    // The pause exceeds the resolution of a file's modification time.
+    const write = (topic: string) => setTimeout(20).then(() => producer.send({ topic, messages: [{ value: 'v' }] }));
+    for (let index = 0; index < 45; index++) await write(`test-${index}`);
+    const page = await openConsole(kafka);
+    const names = itemsOf(page, 'Topics').locator('strong');
+    const paused = page.getByText('Rows stay in place');
+    await expectTexts(names.first()).toEqual(['test-44']);
+    await screenshots(page, 'overview-newest');
+
+    const ways = {
+      pointer: [() => names.nth(1).hover(), () => page.mouse.move(0, 0)],
+      keyboard: [
+        () => itemsOf(page, 'Topics').getByRole('link').first().focus(),
+        () => page.getByRole('searchbox').focus(),
+      ],
+      scrolling: [() => page.evaluate('scrollTo(0, 900)'), () => page.evaluate('scrollTo(0, 0)')],
+    };
+    for (const [way, [start, stop]] of Object.entries(ways)) {
+      await start();
+      const before = await names.allInnerTexts();
+      await write(way);
+      await paused.waitFor();
+      expect(await names.allInnerTexts(), way).toEqual(before);
+      await stop();
+      await expectTexts(names.first()).toEqual([way]);
+      await paused.waitFor({ state: 'detached' });
     }
   });
 

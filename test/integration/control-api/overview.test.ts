@@ -184,3 +184,12 @@ test('reports a cause in several partitions as one finding', async () => {
     { partition: 0, message: expect.stringContaining('orders-1 at offset 0, orders-2 at offset 0.') },
   ]);
 });
+
+test('says when a topic was last written, and keeps the newest beyond the limit', { timeout: 120_000 }, async () => {
+  const many = Array.from({ length: 1001 }, (_, index) => ({ name: `old-${index}` }));
+  const kafka = await startTestkit('broker', { topics: many, config });
+  await kafka.produce('zebra', [{ value: 'a', timestamp: 1 }]);
+  const { topics, omitted } = await kafka.overview();
+  expect(omitted.topics).toBe(2);
+  expect(topics.filter(({ lastWriteTime }) => lastWriteTime > 1)).toMatchObject([{ name: 'zebra' }]);
+});

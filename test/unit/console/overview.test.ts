@@ -1,9 +1,11 @@
 import { expect, it } from 'vitest';
+import { heldLayout } from '../../../src/toolkit/console/overview/held-layout.ts';
 import { itemsOf } from '../../../src/toolkit/console/overview/items.ts';
 import { layOut } from '../../../src/toolkit/console/overview/layout.ts';
 import { ratesOf, withSample } from '../../../src/toolkit/console/overview/rates.ts';
 import { COLUMN_ITEMS_MAX, select } from '../../../src/toolkit/console/overview/selection.ts';
 import { distinctParts } from '../../../src/toolkit/console/overview/short-names.ts';
+import { writeOrderOf } from '../../../src/toolkit/console/overview/write-order.ts';
 import type { FlowClient, FlowGroup, FlowTopic, Overview } from '../../../src/toolkit/public/overview.ts';
 
 const omitted = {
@@ -126,4 +128,53 @@ it('folds ended groups with their producers, and keeps the idle topic of one tha
   const { producers, consumers, foldedCount } = select(suite, PLAIN);
   expect([producers, names(consumers), foldedCount]).toEqual([[], ['running', 'failed'], 1]);
   expect(names(select(suite, { ...PLAIN, search: 'passed' }).consumers)).toContain('passed');
+});
+
+const suiteTopics = many.slice(0, 60).map((each, index) => ({ ...each, lastWriteTime: 1000 + index }));
+const topicRows = ({ rows }) => names([...rows.keys()].filter(({ kind }) => kind === 'topic'));
+
+it.each([true, false])('puts the topics written last first (producer connected: %s)', (connected) => {
+  const producers = [{ ...producer('suite', ''), connected, topics: names(suiteTopics).sort() }];
+  const topics = [...suiteTopics, topic('__x', { internal: true, lastWriteTime: 9000 })];
+  const rows = topicRows(layOut(select(items({ topics, producers }), PLAIN)));
+  const newest = ['t59', 't58', 't57', 't56', 't55'];
+  // A column that fits on the first screen is in the order of its names.
+  expect(rows.slice(0, 5)).toEqual(connected ? newest : newest.toReversed());
+  expect(rows).toHaveLength(connected ? COLUMN_ITEMS_MAX : 5);
+});
+
+it('puts a problem and a live group before all but the newest of the idle topics', () => {
+  const groups = [group('live', 't1'), group('stuck', 't2')];
+  const rows = topicRows(layOut(select(items({ topics: suiteTopics, groups, problems: [stuck('stuck')] }), PLAIN)));
+  expect(rows.slice(0, 4)).toEqual(['t2', 't59', 't1', 't58']);
+});
+
+it('keeps the order of topics that are all being written, and puts a new one before them', () => {
+  let history = [];
+  let order = new Map();
+  const poll = (time: number, ...added: FlowTopic[]) => {
+    const busy = many
+      .slice(0, 50)
+      .map(({ name }, index) => topic(name, { records: time, lastWriteTime: time - ((index * time) % 53) }));
+    const latest = overview({ time, topics: [...busy, ...added] });
+    history = withSample(history, latest);
+    order = writeOrderOf(latest, ratesOf(history), order);
+    return topicRows(layOut(select(itemsOf(latest, ratesOf(history), order), { ...PLAIN, showsIdle: true })));
+  };
+  const first = poll(2000);
+  for (const time of [4000, 6000, 40_000]) expect(poll(time)).toEqual(first);
+  const once = topic('z', { lastWriteTime: 41_000 });
+  for (const time of [42_000, 44_000]) expect(poll(time, once)).toEqual(['z', ...first.slice(0, -1)]);
+});
+
+it('holds the rows with new values, and adds new items below them', () => {
+  const producers = [producer('twin', 'b'), producer('twin', 'c')];
+  const before = layOut(items({ topics: [topic('b'), topic('c'), topic('d')], producers }));
+  const now = items({ topics: [topic('a'), topic('b', { read: false }), topic('c')], producers });
+  const { rows, edges } = heldLayout(before, { all: now, selected: now });
+  expect([...rows].map(([{ name, mark }, row]) => `${row} ${name} ${mark}`)).toEqual([
+    ...['0 twin null', '0 b No reader', '1 twin null', '1 c null'],
+    '3 a null',
+  ]);
+  expect(edges).toHaveLength(2);
 });

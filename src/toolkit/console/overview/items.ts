@@ -3,6 +3,7 @@ import type { Finding } from '../../public/explain.ts';
 import type { FlowClient, FlowGroup, FlowTopic, Overview } from '../../public/overview.ts';
 import { formatCompact, plural } from '../ui/format.ts';
 import { type Rates, readKey } from './rates.ts';
+import { type WriteOrder, writeOrderOf } from './write-order.ts';
 
 export interface Item {
   readonly key: string;
@@ -29,6 +30,8 @@ export interface Item {
   /** The groups that are the same service as a producer. */
   readonly groups?: readonly string[];
   readonly topic?: FlowTopic;
+  /** A topic's position in the `WriteOrder`, in which the newest has 0. */
+  readonly writeRank?: number | undefined;
 }
 
 export interface Items {
@@ -56,7 +59,8 @@ export function unfolded({ foldedGroups }: Overview, findings: readonly Finding[
   return findings.filter(({ group }) => !folded.has(group));
 }
 
-export function itemsOf(overview: Overview, rates: Rates): Items {
+export function itemsOf(overview: Overview, rates: Rates, order: WriteOrder = writeOrderOf(overview, rates)): Items {
+  const writeRanks = new Map([...order.keys()].map((name, rank) => [name, rank]));
   const written = new Set(overview.topics.filter((topic) => topic.written).map(({ name }) => name));
   const listed = new Set(overview.topics.map(({ name }) => name));
   const leaderless = new Set(overview.topics.flatMap(({ name, records }) => (records === null ? name : [])));
@@ -75,6 +79,7 @@ export function itemsOf(overview: Overview, rates: Rates): Items {
       details: exists ? [`${formatCompact(rate)} records/s`] : ['Check the name'],
       mark: hasProblem ? problemMark : gapOf(topic, overview),
       isActive: (rate ?? 0) > 0,
+      writeRank: writeRanks.get(name),
     };
   };
 
@@ -110,10 +115,20 @@ export function itemsOf(overview: Overview, rates: Rates): Items {
   });
 
   return {
-    producers: overview.producers.map(producerItem),
+    producers: withDistinctKeys(overview.producers.map(producerItem)),
     topics: overview.topics.map(topicItem),
     consumers: [...overview.groups.map(groupItem), ...overview.readers.map((client) => clientItem('reader', client))],
   };
+}
+
+/** Under a default client ID, the producers with and without transactions are two items. */
+function withDistinctKeys(items: readonly Item[]): Item[] {
+  const seen = new Set<string>();
+  return items.map((item) => {
+    const key = seen.has(item.key) ? `${item.key} again` : item.key;
+    seen.add(key);
+    return { ...item, key };
+  });
 }
 
 function gapOf({ exists, written, read, internal }: FlowTopic, { omitted }: Overview): string | null {

@@ -17,8 +17,7 @@ export interface Layout {
 }
 
 export function layOut({ producers, topics, consumers }: Items): Layout {
-  const byName = new Map(topics.map((topic) => [topic.name, topic]));
-  const topicsOf = (client: Item): Item[] => client.topics.flatMap((name) => byName.get(name) ?? []);
+  const topicsOf = (client: Item): Item[] => topics.filter(({ name }) => client.topics.includes(name));
   const rows = new Map<Item, number>();
   let rowCount = 0;
   const addBand = (columns: readonly (readonly Item[])[]): void => {
@@ -45,8 +44,19 @@ export function layOut({ producers, topics, consumers }: Items): Layout {
   }
   addBand([unplaced(producers), unplaced(consumers)]);
 
-  const edges = [...producers, ...consumers].flatMap((client) => topicsOf(client).map((topic) => ({ client, topic })));
-  return { rows, rowCount, edges };
+  return { rows, rowCount, edges: edgesOf([...producers, ...topics, ...consumers]) };
+}
+
+export function edgesOf(items: readonly Item[]): Edge[] {
+  const byName = new Map(items.filter(({ kind }) => kind === 'topic').map((topic) => [topic.name, topic]));
+  return items.flatMap((client) =>
+    client.topics.flatMap((name) => byName.get(name) ?? []).map((topic) => ({ client, topic })),
+  );
+}
+
+/** A test may write to its topic only once, which gives no rate, so the newest topic counts too. */
+export function hasTraffic({ isActive, writeRank }: Item): boolean {
+  return isActive || writeRank === 0;
 }
 
 /** In a long picture, the quiet topics of one client must not push the problems and traffic of others off the screen. */
@@ -66,7 +76,7 @@ function tiersOf(topics: readonly Item[], consumers: readonly Item[]): (readonly
       ...firsts('hasProblem'),
     ],
     named((each) => each.waitingTopics),
-    [...topics.filter(({ isActive }) => isActive), ...named((each) => each.movingTopics)],
+    [...topics.filter(hasTraffic), ...named((each) => each.movingTopics)],
     firsts('isActive'),
     topics.filter(({ topic }) => topic!.written),
     topics,

@@ -14,17 +14,21 @@ import { type Items, itemsOf, unfolded } from './items.ts';
 import { Picture } from './picture.tsx';
 import { ratesOf, withSample } from './rates.ts';
 import { select } from './selection.ts';
+import { type WriteOrder, writeOrderOf } from './write-order.ts';
 
 /** Few enough that the picture starts on the first screen. */
 const PROBLEMS_SHOWN = 2;
 
 export function OverviewView(): JSX.Element {
   const history = useRef<readonly Overview[]>([]);
+  const order = useRef<WriteOrder>(new Map());
   const polled = usePoll(
     async (signal) => {
       const overview = await call('overview', {}, signal);
       history.current = withSample(history.current, overview);
-      return { overview, items: itemsOf(overview, ratesOf(history.current)) };
+      const rates = ratesOf(history.current);
+      order.current = writeOrderOf(overview, rates, order.current);
+      return { overview, items: itemsOf(overview, rates, order.current) };
     },
     { everyMs: ({ overview }) => overview.pollIntervalMs },
   );
@@ -140,7 +144,7 @@ function FilteredPicture({ items }: { items: Items }): JSX.Element {
         {hidden.length > 0 && <span class="end muted">Not shown: {hidden.join(' · ')}</span>}
       </div>
       {selection.topics.length + selection.consumers.length > 0 ? (
-        <Picture items={selection} />
+        <Picture key={query.toString()} all={items} selected={selection} />
       ) : (
         <Empty title={search.trim() === '' ? 'Every topic is idle' : 'Nothing matches the filter'} />
       )}

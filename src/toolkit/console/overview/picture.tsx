@@ -1,18 +1,24 @@
 /** Draws the items as three lists of links. The SVG has only the edges, and each list item states its own in words. */
 import type { JSX } from 'preact';
-import { useState } from 'preact/hooks';
+import { useRef, useState } from 'preact/hooks';
 import { printable } from '../../../base/printable.ts';
 import { nameOf } from '../groups/labels.tsx';
 import { href } from '../shell/route.ts';
 import { Badge } from '../ui/layout.tsx';
 import { Text } from '../ui/text.tsx';
+import { hasSameRows, heldLayout } from './held-layout.ts';
 import type { Item, Items } from './items.ts';
 import { type Edge, type Layout, layOut } from './layout.ts';
 import { distinctParts } from './short-names.ts';
 
-export function Picture({ items }: { items: Items }): JSX.Element {
+export function Picture(items: { all: Items; selected: Items }): JSX.Element {
   const [pointedKey, setPointedKey] = useState<string | null>(null);
-  const layout = layOut(items);
+  const [element, shown] = [useRef<HTMLDivElement>(null), useRef<Layout | null>(null)];
+  const fresh = layOut(items.selected);
+  const layout = shown.current !== null && isBeingRead(element.current) ? heldLayout(shown.current, items) : fresh;
+  shown.current = layout;
+
+  const membersOf = (...kinds: Item['kind'][]) => [...layout.rows.keys()].filter(({ kind }) => kinds.includes(kind));
   const targets = new Set(layout.edges.map(({ client, topic }) => (client.kind === 'producer' ? topic : client)));
   const column = (title: string, members: readonly Item[], none: string): JSX.Element => (
     <div>
@@ -33,14 +39,20 @@ export function Picture({ items }: { items: Items }): JSX.Element {
   const writes = layout.edges.filter(({ client }) => client.kind === 'producer');
   const reads = layout.edges.filter(({ client }) => client.kind !== 'producer');
   return (
-    <div class="flow card" style={{ '--rows': layout.rowCount }}>
-      {column('Producers', items.producers, 'None seen')}
+    <div ref={element} class="flow card" style={{ '--rows': layout.rowCount }}>
+      {column('Producers', membersOf('producer'), 'None seen')}
       <Edges edges={writes} layout={layout} pointedKey={pointedKey} />
-      {column('Topics', items.topics, 'None')}
+      {column('Topics', membersOf('topic'), 'None')}
       <Edges edges={reads} layout={layout} pointedKey={pointedKey} />
-      {column('Groups', items.consumers, 'None')}
+      {column('Groups', membersOf('group', 'reader'), 'None')}
+      {!hasSameRows(layout, fresh) && <span class="held muted">Rows stay in place while you read</span>}
     </div>
   );
+}
+
+/** Returns whether the user points at the picture, has the focus in it, or has scrolled past its top. */
+function isBeingRead(picture: HTMLElement | null): boolean {
+  return picture !== null && (picture.matches(':hover, :focus-within') || picture.getBoundingClientRect().top < 0);
 }
 
 function Box({

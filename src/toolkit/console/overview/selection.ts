@@ -1,13 +1,15 @@
 /** Chooses the items that the picture shows, so that it stays readable with many topics. */
 import { containsWords } from '../ui/word-search.ts';
 import type { Item, Items } from './items.ts';
-import { FIRST_SCREEN_ROWS } from './layout.ts';
+import { FIRST_SCREEN_ROWS, hasTraffic } from './layout.ts';
 
 /** Up to this number of topics, idle ones are shown too. */
 const FEW_TOPICS = 12;
 export const COLUMN_ITEMS_MAX = 40;
 
 const names = new Intl.Collator('en', { numeric: true });
+const byName = (a: Item, b: Item): number => names.compare(a.name, b.name);
+const writeRankOf = ({ writeRank }: Item): number => writeRank ?? Number.MAX_SAFE_INTEGER;
 
 export interface Choice {
   readonly search: string;
@@ -29,7 +31,7 @@ export function select(items: Items, { search, showsIdle, showsInternal, showsEn
   const topicsOf = (test: (client: Item) => boolean) => new Set(clients.filter(test).flatMap(({ topics }) => topics));
   const [troubled, used, found] = [topicsOf((c) => c.hasProblem), topicsOf((c) => c.isActive), topicsOf(matches)];
   const isTroubled = (topic: Item): boolean => topic.hasProblem || troubled.has(topic.name);
-  const isBusy = (topic: Item): boolean => isTroubled(topic) || topic.isActive || used.has(topic.name);
+  const isBusy = (topic: Item): boolean => isTroubled(topic) || hasTraffic(topic) || used.has(topic.name);
 
   const matching = items.topics.filter((topic) => matches(topic) || found.has(topic.name));
   const own = matching.filter((topic) => showsInternal || !topic.topic!.internal || topic.hasProblem);
@@ -39,19 +41,20 @@ export function select(items: Items, { search, showsIdle, showsInternal, showsEn
   // An ended group that differs from the folded ones may belong to the failed test, although its topic is idle.
   const hasFolded = clients.some(({ isFolded }) => isFolded);
   const ofEnded = topicsOf((c) => hasFolded && c.kind === 'group' && isUnfolded(c));
+  const isRecent = (topic: Item): boolean => writeRankOf(topic) < FIRST_SCREEN_ROWS;
   const wanted = keepsIdle
     ? own
-    : own.filter((topic) => isBusy(topic) || topic.topic!.internal || ofEnded.has(topic.name));
+    : own.filter((topic) => isBusy(topic) || isRecent(topic) || topic.topic!.internal || ofEnded.has(topic.name));
 
   let excess = 0;
-  /** Each test outranks those after it. */
+  /** Each test outranks those after it. Among equals, the topic that was written last comes first. */
   const best = (candidates: readonly Item[], tests: readonly ((item: Item) => boolean)[]): Item[] => {
     excess += Math.max(0, candidates.length - COLUMN_ITEMS_MAX);
     // A short column stays in the order of its names, so that it does not move when an item's state changes.
-    const ranking = candidates.length > FIRST_SCREEN_ROWS ? tests : [];
+    if (candidates.length <= FIRST_SCREEN_ROWS) return candidates.toSorted(byName);
     return candidates
-      .map((item) => ({ item, rank: ranking.reduce((rank, test) => 2 * rank + Number(test(item)), 0) }))
-      .sort((a, b) => b.rank - a.rank || names.compare(a.item.name, b.item.name))
+      .map((item) => ({ item, rank: tests.reduce((rank, test) => 2 * rank + Number(test(item)), 0) }))
+      .sort((a, b) => b.rank - a.rank || writeRankOf(a.item) - writeRankOf(b.item) || byName(a.item, b.item))
       .slice(0, COLUMN_ITEMS_MAX)
       .map(({ item }) => item);
   };
@@ -63,7 +66,7 @@ export function select(items: Items, { search, showsIdle, showsInternal, showsEn
     matches,
     ({ name, hasProblem }) => hasProblem || named.has(name),
     ({ name }) => waiting.has(name),
-    ({ name, isActive }) => isActive || moving.has(name),
+    (topic) => hasTraffic(topic) || moving.has(topic.name),
     isTroubled,
     isBusy,
     ({ topic }) => topic!.written,

@@ -1591,6 +1591,11 @@ export const TYPES = {
         type: 'boolean',
         description: 'Whether a group or a reader that the caller may see is known to read it.',
       },
+      lastWriteTime: {
+        type: 'integer',
+        description:
+          'When its log files were last written to, in milliseconds since the epoch. It is absent if it has no records.',
+      },
     },
     required: ['name', 'internal', 'exists', 'records', 'written', 'read'],
   },

@@ -79,6 +79,7 @@ export function overview(caller: Session): Promise<Overview> {
       const exists = topicsByName.has(name);
       const logs = found.logs.get(name) ?? [];
       const records = sum(logs.map(({ range }) => range?.endOffset ?? 0));
+      const lastWriteTime = found.writeTimes.get(name);
       return {
         name,
         internal: isInternalTopic(name) || name === cluster.home.config.registry.topic,
@@ -86,6 +87,7 @@ export function overview(caller: Session): Promise<Overview> {
         records: (exists && logs.length === 0) || logs.some(({ range }) => range === undefined) ? null : records,
         written: (records > 0 && !emptied.has(name)) || written.has(name),
         read: read.has(name),
+        ...(lastWriteTime && { lastWriteTime }),
       };
     });
     const partitionCount = sum([...found.logs.values()].map((logs) => logs.length));

@@ -13,10 +13,13 @@ import {
 import { batchesByCoordinator, listGroupsWithCoordinators } from '../../client/admin/list-groups.ts';
 import { locate, logRanges } from '../../client/admin/log-offsets.ts';
 import { TestkitError } from '../../public/errors.ts';
+import { lastWrites } from '../browse/last-writes.ts';
 import type { Inquiry } from '../explain/group-case.ts';
 
 export const GROUPS_MAX = 2000;
 export const TOPICS_MAX = 1000;
+/** This many of the topics written last come even before those that groups read. */
+const NEWEST_TOPICS = 40;
 
 export interface Survey {
   readonly groups: readonly DescribedGroup[];
@@ -24,6 +27,8 @@ export interface Survey {
   /** The topics that exist or that a group reads, with the most relevant first. Only `TOPICS_MAX` of them have logs. */
   readonly topics: readonly string[];
   readonly logs: ReadonlyMap<string, Log[]>;
+  /** The time of each topic's last write. It is 0 or absent if that is not known. */
+  readonly writeTimes: ReadonlyMap<string, number>;
   readonly failedBrokers: ReadonlySet<number>;
 }
 
@@ -35,7 +40,11 @@ export async function survey({ owner, mayDescribe }: Inquiry): Promise<Survey> {
     if (nodeId !== null) failedBrokers.add(nodeId);
     return [];
   };
-  const listed = (await listGroupsWithCoordinators(client, tolerate))
+  const [allGroups, writes] = await Promise.all([
+    listGroupsWithCoordinators(client, tolerate),
+    lastWrites(cluster, null),
+  ]);
+  const listed = allGroups
     .filter(({ summary }) => mayDescribe('GROUP', summary.id))
     .sort(
       ({ summary: a }, { summary: b }) =>
@@ -50,8 +59,16 @@ export async function survey({ owner, mayDescribe }: Inquiry): Promise<Survey> {
     if (budget.isSpent()) await budget.nextIteration();
   }
   const { topicsByName } = cluster.home.image();
-  const existing = [...topicsByName.keys()].sort((a, b) => Number(isInternalTopic(a)) - Number(isInternalTopic(b)));
-  const topics = [...new Set([...groups.flatMap(topicsOf), ...existing])].filter((name) => mayDescribe('TOPIC', name));
+  const writeTimes = new Map(
+    [...writes].map(([name, all]) => [name, all.reduce((latest, { timeMs }) => Math.max(latest, timeMs), 0)]),
+  );
+  const timeOf = (name: string): number => writeTimes.get(name) ?? 0;
+  const isVisible = (name: string): boolean => mayDescribe('TOPIC', name);
+  const existing = [...topicsByName.keys()]
+    .filter(isVisible)
+    .sort((a, b) => Number(isInternalTopic(a)) - Number(isInternalTopic(b)) || timeOf(b) - timeOf(a));
+  const newest = existing.slice(0, NEWEST_TOPICS).filter((name) => timeOf(name) > 0);
+  const topics = [...new Set([...newest, ...groups.flatMap(topicsOf).filter(isVisible), ...existing])];
   const { located } = await locate(
     client,
     topics.slice(0, TOPICS_MAX).filter((name) => topicsByName.has(name)),
@@ -64,5 +81,5 @@ export async function survey({ owner, mayDescribe }: Inquiry): Promise<Survey> {
   const logs = logsByTopic(located, new Map(ranges.flatMap((ofLeader) => [...ofLeader])));
   // If this fails, the lag only counts some transaction markers.
   await findCaughtUpOffsets(owner, groups, logs).catch((error) => tolerate(null, error));
-  return { groups, omittedGroups: listed.length - groups.length, topics, logs, failedBrokers };
+  return { groups, omittedGroups: listed.length - groups.length, topics, logs, writeTimes, failedBrokers };
 }

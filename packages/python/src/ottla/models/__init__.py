@@ -968,6 +968,8 @@ class FlowTopic:
     """
     read: bool
     """Whether a group or a reader that the caller may see is known to read it."""
+    last_write_time: int | None = dataclasses.field(default=None, kw_only=True)
+    """When its log files were last written to, in milliseconds since the epoch. It is absent if it has no records."""
 
 
 @dataclasses.dataclass(frozen=True)

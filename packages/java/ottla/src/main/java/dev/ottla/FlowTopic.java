@@ -11,6 +11,7 @@ public final class FlowTopic extends Result {
   private Long records;
   private boolean written;
   private boolean read;
+  private Long lastWriteTime;
 
   FlowTopic() {}
 
@@ -45,5 +46,13 @@ public final class FlowTopic extends Result {
   /** Whether a group or a reader that the caller may see is known to read it. */
   public boolean read() {
     return read;
+  }
+
+  /**
+   * When its log files were last written to, in milliseconds since the epoch. It is absent if it has no records. It may
+   * be null.
+   */
+  public @RecentlyNullable Long lastWriteTime() {
+    return lastWriteTime;
   }
 }
