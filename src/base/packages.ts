@@ -37,6 +37,13 @@ const failures = new Map<string, { readonly error: PackageLoadError; readonly re
 // A test of the program that embeds the broker may replace this function later.
 const { existsSync } = process.getBuiltinModule('node:fs');
 
+const REINSTALL_ADVICE =
+  'If the installation has changed since the start, try again when it is complete, or restart the broker. ' +
+  'Otherwise remove node_modules, run "npm install --include=optional" on the machine or in the image that ' +
+  'runs Ottla, and restart it.';
+const DLL_ADVICE =
+  'VCRUNTIME140.dll is missing. Install the Microsoft Visual C++ Redistributable, and restart the broker.';
+
 function recentFailure(name: string): PackageLoadError | undefined {
   const failure = failures.get(name);
   return failure !== undefined && systemClock.monotonicMs() < failure.retryAtMs ? failure.error : undefined;
@@ -62,12 +69,7 @@ export function loadPackage<Loaded>({ name, consequence, hasFallback }: OnDemand
       return load();
     } catch (cause) {
       const dllError = missingDllError(cause);
-      const advice =
-        dllError === null
-          ? 'If the installation has changed since the start, try again when it is complete, or restart the broker. ' +
-            'Otherwise remove node_modules, run "npm install --include=optional" on the machine or in the image that ' +
-            'runs the broker, and restart it.'
-          : 'VCRUNTIME140.dll is missing. Install the Microsoft Visual C++ Redistributable, and restart the broker.';
+      const advice = dllError === null ? (restrictionAdvice(cause) ?? REINSTALL_ADVICE) : DLL_ADVICE;
       const message = `The package "${name}" cannot be loaded, so ${consequence}. ${advice}`;
       failure = new PackageLoadError(message, { cause: dllError ?? cause });
       failures.set(name, { error: failure, retryAtMs: systemClock.monotonicMs() + RETRY_MS });
@@ -81,6 +83,30 @@ export function loadPackage<Loaded>({ name, consequence, hasFallback }: OnDemand
   }
   throw failure;
 }
+
+/** Returns the way out if an option of Node.js forbids the package, which no reinstallation would change. */
+function restrictionAdvice(error: unknown): string | null {
+  if (codeOf(error) === 'ERR_ACCESS_DENIED')
+    return "Add node_modules to the --allow-fs-read of Node's permission model.";
+  if (error instanceof ReferenceError && !('WebAssembly' in globalThis))
+    return 'This process has no WebAssembly. Start Node.js without --jitless.';
+  // The loaders of native packages list their attempts as causes, but drop the codes.
+  if (error instanceof Error && error.cause !== undefined && forbidsAddons())
+    return 'This process may not load native addons. Start Node.js without --no-addons, or with --allow-addons.';
+  return null;
+}
+
+function forbidsAddons(): boolean {
+  try {
+    // No path is given, so the call always fails and loads nothing.
+    Reflect.apply(process.dlopen, process, []);
+    return false;
+  } catch (error) {
+    return codeOf(error) === 'ERR_DLOPEN_DISABLED';
+  }
+}
+
+const codeOf = (error: unknown) => (error as NodeJS.ErrnoException | undefined)?.code;
 
 /** Node.js caches the absence of a package.json, so a `require` of a missing package would make every retry fail too. */
 function assertInstalled(name: string): void {

@@ -55,6 +55,8 @@ export function clientName({ clientId, connection }: Client): EventText {
 /** Ends a predicate with the error message that the client received, or else with the name of the error. */
 export function failureClause(error: ErrorName, reason: string | null | undefined): EventText {
   if (!reason) return text` because of ${error}`;
+  // The message of a broker's own failure, such as a package that cannot be loaded, ends with the way out.
+  if (error === 'UNKNOWN_SERVER_ERROR') return text`: ${unchecked(reason.replace(/\.$/, ''))}`;
   const hint = EMULATION_HINT.exec(reason);
   return text`: ${unchecked(firstSentence(reason) + (hint ? `. ${hint[0]}` : ''))}`;
 }

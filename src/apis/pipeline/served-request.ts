@@ -6,7 +6,9 @@
  *
  * The steps return a promise only if they have to wait, because most responses are ready at once.
  */
+
 import { errorMessage } from '../../base/error-text.ts';
+import { PackageLoadError } from '../../base/packages.ts';
 import { runTimeSliced, type SliceBudget } from '../../base/steps.ts';
 import { decodeFrom, decodeInSteps } from '../../wire/codec.ts';
 import type { ConnectionContext, Reply } from '../../wire/connection-context.ts';
@@ -201,6 +203,8 @@ export class ServedRequest<Req extends MessageSchema, Res extends MessageSchema>
     if (error instanceof KafkaError) {
       return this.#respondWithError(request, error.error, error.message === error.error ? null : error.message);
     }
+    if (error instanceof PackageLoadError)
+      return this.#respondWithError(request, 'UNKNOWN_SERVER_ERROR', error.message);
     this.#dependencies.unexpected(error, this.#api.name, request, this.#context);
     return this.#respondWithError(request, 'UNKNOWN_SERVER_ERROR', UNEXPECTED_ERROR_MESSAGE);
   }

@@ -6,6 +6,7 @@ import { isLoopback } from '../../config/listeners.ts';
 import { checkedInput } from '../../toolkit/client/checked-input.ts';
 import type { ClientSession } from '../../toolkit/client/client-session.ts';
 import { ClusterClient } from '../../toolkit/client/cluster-client.ts';
+import { withPackageFailure } from '../../toolkit/client/request-errors.ts';
 import { KAFKA_OPERATIONS } from '../../toolkit/control-api/kafka-operations.ts';
 import type { OperationTable } from '../../toolkit/control-api/operation.ts';
 import { TestkitError } from '../../toolkit/public/errors.ts';
@@ -81,7 +82,8 @@ export async function runClientCommand(command: ClientCommand, streams: Standard
       input: () => streams.stdin,
     });
     return 0;
-  } catch (error) {
+  } catch (cause) {
+    const error = withPackageFailure(cause);
     if (error instanceof OutputClosedError) return 0;
     if (error instanceof NegativeResultError) return INCOMPATIBLE_EXIT_CODE;
     if (!(error instanceof TestkitError)) throw error;

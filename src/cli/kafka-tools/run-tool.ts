@@ -12,7 +12,7 @@ import { ConfigError } from '../../config/config-key.ts';
 import { LAST_PATCHES } from '../../releases/emulation/tables/releases.ts';
 import { lacksActiveController, MISSING_MAJORITY } from '../../toolkit/client/admin/missing-majority.ts';
 import type { ClusterClient } from '../../toolkit/client/cluster-client.ts';
-import { isRetriable } from '../../toolkit/client/request-errors.ts';
+import { isRetriable, withPackageFailure } from '../../toolkit/client/request-errors.ts';
 import { TestkitError } from '../../toolkit/public/errors.ts';
 import { Output, OutputClosedError } from '../client/output.ts';
 import type { StandardStreams } from '../client/run-client-command.ts';
@@ -73,7 +73,8 @@ export async function runTool(
         return connection;
       },
     });
-  } catch (error) {
+  } catch (cause) {
+    const error = withPackageFailure(cause);
     if (error instanceof OutputClosedError) return 0;
     if (!(error instanceof ToolError || error instanceof TestkitError || error instanceof ConfigError)) throw error;
     streams.stderr.write(`${withException(error).split('\n').map(printable).join('\n')}\n`);

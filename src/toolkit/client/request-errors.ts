@@ -1,6 +1,7 @@
 /** Turns the error codes of Kafka responses into the errors of the control API. */
 
 import type { OttlaErrorCode } from '../../base/ottla-error.ts';
+import { PackageLoadError } from '../../base/packages.ts';
 import { type Wording, wordedError } from '../../base/suggestion.ts';
 import { type ErrorName, errorName, errors } from '../../wire/errors.ts';
 import { TestkitError } from '../public/errors.ts';
@@ -24,6 +25,11 @@ export function requestError(action: string, error: ErrorName, message?: string 
 /** Throws a TestkitError if a response, or an item of a response, has an error code. */
 export function assertSuccess(action: string, result: { errorCode: number; errorMessage?: string | null }): void {
   if (result.errorCode !== 0) throw requestError(action, errorName(result.errorCode), result.errorMessage);
+}
+
+/** Turns a package that cannot be loaded, such as a codec, into a TestkitError, and returns any other error unchanged. */
+export function withPackageFailure(cause: unknown): unknown {
+  return cause instanceof PackageLoadError ? new TestkitError('OTTLA_REQUEST_FAILED', cause.message, { cause }) : cause;
 }
 
 /** Turns the failure to reach a broker into undefined, and throws any other error again. */

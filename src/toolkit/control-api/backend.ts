@@ -1,3 +1,4 @@
+import { withPackageFailure } from '../client/request-errors.ts';
 import type { Backend } from '../public/operations.ts';
 import type { Caller, ClusterLinks } from './link/cluster-links.ts';
 import { runOperation } from './operations.ts';
@@ -9,5 +10,7 @@ export function localBackend(cluster: () => ClusterLinks, caller: Caller): Backe
   return async (name, input, signal) =>
     inSession({ cluster: cluster(), caller, signal, warn: warnCaller }, (session) =>
       runOperation(session, name, input),
-    );
+    ).catch((error: unknown) => {
+      throw withPackageFailure(error);
+    });
 }

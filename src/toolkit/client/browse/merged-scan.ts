@@ -13,6 +13,7 @@ import type { FilterFailures } from '../../public/filters.ts';
 import type { RecordData } from '../../public/records.ts';
 import { RecordMatcher } from '../filter/record-matcher.ts';
 import { batchesOf } from '../records/fetched-batches.ts';
+import { withPackageFailure } from '../request-errors.ts';
 import { BackwardScan } from './backward-scan.ts';
 import { ForwardScan } from './forward-scan.ts';
 import { RecordSearch } from './record-search.ts';
@@ -111,7 +112,7 @@ export async function scanPartitions(
       // However slow the broker is, a call moves the cursor, so that a sequence of calls ends.
       if (hasMoved && lateMs() >= 0) break;
       await scan.advance({ search: searchOf(scan), count: limit - count, maxBytes }).catch((cause: unknown) => {
-        throw cause instanceof RecordError ? unreadable(topic, scan, direction, cause) : cause;
+        throw cause instanceof RecordError ? unreadable(topic, scan, direction, cause) : withPackageFailure(cause);
       });
       heldBytes = limitMemory(scans, scan, direction);
       onResultBytes?.(resultBytes + heldBytes);

@@ -2,6 +2,7 @@
  * Copies a range of records to another topic. The ends are fixed at the start, so a copy of dead letters finishes even if
  * the application returns each of them to the queue.
  */
+
 import { counted, quoted } from '../../../base/phrases.ts';
 import type { CopyStep } from '../../public/copy.ts';
 import { TestkitError } from '../../public/errors.ts';
@@ -13,6 +14,7 @@ import { RecordMatcher } from '../filter/record-matcher.ts';
 import { CLIENT_PARTITIONERS, partitionersThatFit } from '../records/partitioner.ts';
 import { awaitMarkers } from '../records/pending-markers.ts';
 import { Reader } from '../records/reader.ts';
+import { withPackageFailure } from '../request-errors.ts';
 import { RecordDecoder } from '../schemas/record-decoder.ts';
 import { lacksSchemaId, unusedSubjectNotes } from '../schemas/unused-subjects.ts';
 import { assertTopicName } from '../topic-names.ts';
@@ -43,7 +45,7 @@ export async function copyRecords(session: ClientSession, query: Query): Promise
     progress ??= await beginCopy(session, query, topicId);
     await copyStep(session, query, { progress, matcher, partitionCount: partitions.length });
   } catch (error) {
-    throw query.dryRun === true || progress === null ? error : withProgress(error, topic, progress);
+    throw query.dryRun === true || progress === null ? error : withProgress(withPackageFailure(error), topic, progress);
   }
   const { copied, scanned, plain } = progress;
   const { failures } = matcher;

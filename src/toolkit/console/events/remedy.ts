@@ -50,6 +50,7 @@ const ADVICE_WITH_SETTING: Partial<Record<KafkaEvent['kind'], string>> = {
 
 /** The advice for the errors that no setting causes. */
 const ADVICE: Readonly<Record<string, string>> = {
+  UNKNOWN_SERVER_ERROR: "The failure is in the broker. Remove the cause that the message or the broker's log names.",
   UNKNOWN_TOPIC_OR_PARTITION: 'Create the topic or add partitions, or correct the name in the client.',
   INVALID_TOPIC_EXCEPTION: 'Use a name of up to 249 letters, digits, dots, underscores and hyphens.',
   INVALID_REPLICATION_FACTOR: 'Ask for fewer replicas, or start more brokers.',

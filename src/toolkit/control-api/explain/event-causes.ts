@@ -120,6 +120,8 @@ export function findingOf(event: KafkaEvent): Finding {
 function remedyFor(event: KafkaEvent, general: string): Remedy {
   const { kind, topic, setting, details } = event;
   if (kind === 'fault-hit') return remedyWith(general, 'To remove all faults, run', ['fault', 'remove', '--all']);
+  if (event.error === 'UNKNOWN_SERVER_ERROR')
+    return { remedy: "The failure is in the broker. Remove the cause that the message or the broker's log names." };
   // The credentials were right, and the message already names the way out.
   if (details['cause'] === 'repeated-nonce') return { remedy: 'Upgrade the client.' };
   if (kind === 'request-rejected' && setting)

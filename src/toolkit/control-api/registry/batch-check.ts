@@ -2,6 +2,7 @@
  * Checks the schema ids of a produced batch, for a topic that has `confluent.value.schema.validation` or the same for
  * keys. No verdict is cached, so a registration or a deletion applies to the very next batch.
  */
+import { PackageLoadError } from '../../../base/packages.ts';
 import { runTimeSliced, type Steps } from '../../../base/steps.ts';
 import type { SubjectStrategy } from '../../../config/definitions/schema-validation-configs.ts';
 import type { SchemaValidation } from '../../../config/topic-config.ts';
@@ -54,6 +55,7 @@ export async function schemaRejection(
     }
     return undefined;
   } catch (error) {
+    if (error instanceof PackageLoadError) return { error: 'UNKNOWN_SERVER_ERROR', message: error.message };
     if (!(error instanceof RecordError || error instanceof TestkitError)) throw error;
     const message = `The schema ids of the batch could not be checked: ${error.message}`;
     // Every producer retries NOT_ENOUGH_REPLICAS, which suits a registry that is changing its leader.
