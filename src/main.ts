@@ -4,6 +4,7 @@ import { isatty } from 'node:tty';
 import { errorMessage, errorStack } from './base/error-text.ts';
 import type { Logger } from './base/logger.ts';
 import { ownCli } from './base/own-cli.ts';
+import { PackageLoadError } from './base/packages.ts';
 import { printable } from './base/printable.ts';
 import { wordingOf } from './base/suggestion.ts';
 import { systemClock, systemRandom, systemTimer } from './base/system.ts';
@@ -54,6 +55,7 @@ import { FRONT_ENDS } from './local/start/front-ends.ts';
 import { optionsDigest } from './local/start/options-digest.ts';
 import { type PlanHooks, type StartPlan, withPlan } from './local/start/plan.ts';
 import { loadPlanConfig, type PlanConfig } from './local/start/plan-config.ts';
+import { refusalText } from './local/start/refusals.ts';
 import { addressOf } from './net/host-lookup.ts';
 import { waitUntilServing } from './net/wait-until-serving.ts';
 import type { Node } from './node/node.ts';
@@ -251,6 +253,18 @@ export async function runCommandLine(
   const image = { ...options, adaptStart };
   const args = process.argv.slice(2);
   hideSecrets(args);
+  try {
+    await runArguments(args, image);
+  } catch (cause) {
+    // The system can refuse a call before a start has a plan, for example in a deleted working directory.
+    const text = cause instanceof PackageLoadError ? cause.message : refusalText(cause);
+    if (text === null) throw cause;
+    console.error(`ottla: ${text}`);
+    process.exitCode = 1;
+  }
+}
+
+async function runArguments(args: readonly string[], image: ImageHooks): Promise<void> {
   if (!namesKafkaTool(args[0] ?? '')) return runOwnCommand(args, image);
   process.exitCode = await runTool(args, process, async (ownArgs) => {
     await runOwnCommand(ownArgs, { logsStartedLines: true, ...image });

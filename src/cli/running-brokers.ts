@@ -177,7 +177,9 @@ function accepts(listening: string, wanted: string | null): boolean {
 export function isThisMachine(host: string): boolean {
   if (LOOPBACKS.includes(host)) return true;
   const { hostname, networkInterfaces } = process.getBuiltinModule('node:os');
-  const addresses = Object.values(networkInterfaces()).flatMap((list = []) => list.map(({ address }) => address));
+  const addresses = Object.values(attempt(networkInterfaces) ?? {}).flatMap((list = []) =>
+    list.map(({ address }) => address),
+  );
   return ['0.0.0.0', '::', hostname(), ...addresses].includes(host);
 }
 

@@ -1,4 +1,5 @@
 /** Defines the flags of a start from the option table, and translates them into options. */
+
 import { existsSync } from 'node:fs';
 import { type Command, InvalidArgumentError, Option } from 'commander';
 import { errorMessage } from '../base/error-text.ts';
@@ -7,6 +8,7 @@ import { securityOf } from '../local/local-security.ts';
 import { PARTITIONER_PROBLEM } from '../local/start/content.ts';
 import { type GivenOptions, mergedBy, PROJECT_FILES } from '../local/start/given-options.ts';
 import { flagOf, OPTION_ROWS, type OptionName } from '../local/start/option-table.ts';
+import { refusalText } from '../local/start/refusals.ts';
 import { parseRelease } from '../releases/emulation/emulated-release.ts';
 import { openOutput, STDERR } from './descriptor-output.ts';
 import { PARSERS } from './start-values.ts';
@@ -42,7 +44,7 @@ export function addStartFlags(start: Command): (propertiesFile: string | undefin
       const foundProjects = PROJECT_FILES.filter((path) => searches && existsSync(path));
       return optionsOf({ ...flags, propertiesFile, foundProjects });
     } catch (error) {
-      return start.error(`error: ${errorMessage(error)}`);
+      return start.error(`error: ${refusalText(error) ?? errorMessage(error)}`);
     }
   };
 }

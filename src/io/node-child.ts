@@ -44,7 +44,7 @@ export function onOwnMessage<Message>(
  * Deno often omits it for a child with an IPC channel. Returns a function that cancels the call.
  */
 export function onEnded(child: ChildProcess, timer: Timer, listener: () => void): () => void {
-  const streams = [child.stdout, child.stderr].filter((stream) => stream !== null);
+  const streams = [child.stdout, child.stderr].flatMap((stream) => stream ?? []);
   let lastMessages: TimerHandle | null = null;
   const check = (): void => {
     const hasExited = child.exitCode !== null || child.signalCode !== null;

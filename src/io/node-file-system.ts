@@ -62,7 +62,14 @@ export class NodeFileSystem implements FileSystem {
   }
 
   makeDirectory(path: string): void {
-    fs.mkdirSync(path, { recursive: true });
+    try {
+      fs.mkdirSync(path, { recursive: true });
+    } catch (error) {
+      // A recursive call reports most failures, such as a read-only file system, as ENOENT. A plain call names the cause.
+      if ((error as NodeJS.ErrnoException).code !== 'ENOENT' || dirname(path) === path) throw error;
+      this.makeDirectory(dirname(path));
+      fs.mkdirSync(path);
+    }
   }
 
   rename(from: string, to: string, mode: RenameMode = 'now'): void {

@@ -8,7 +8,7 @@
  *     <data-dir>/.lock           held by the process that runs the cluster
  */
 
-import { errorMessage } from '../base/error-text.ts';
+import { asError } from '../base/error-text.ts';
 import type { Logger } from '../base/logger.ts';
 import type { Random } from '../base/random.ts';
 import { isUuid, randomUuid, type Uuid } from '../base/uuid.ts';
@@ -20,7 +20,7 @@ import { makeIgnoredDirectory } from '../io/make-directory.ts';
 import { MemoryFileSystem } from '../io/memory-file-system.ts';
 import { META_PROPERTIES, readMetaProperties, readOwnFile } from '../log/directory/directory-files.ts';
 import { isForeignLink, isLink } from '../log/directory/log-folders.ts';
-import { CorruptFileError } from '../log/storage-error.ts';
+import { CorruptFileError, withRemedy } from '../log/storage-error.ts';
 import { CopyMarker } from '../node/copy-marker.ts';
 import { ClusterError } from '../node/public-errors.ts';
 import { hasMetadataRecords, refuseDamagedDirectory } from '../quorum/damaged-directory.ts';
@@ -433,7 +433,7 @@ function lockDirectory(fileSystem: FileSystem, path: string): FileLock | LockRef
     makeIgnoredDirectory(fileSystem, path);
     return fileSystem.lock(`${path}/${LOCK_FILE}`);
   } catch (error) {
-    const reason = errorMessage(error);
+    const reason = withRemedy(asError(error));
     throw new ClusterError(`Cannot use ${path} as the cluster's data directory: ${reason}`, { cause: error });
   }
 }

@@ -37,9 +37,11 @@ export async function placeCluster(
     await freePorts.retake(stored, [...wanted, ...wantedByRegistry, ...stored]);
     const ports = port === 'free' ? await take(brokers, stored) : wanted;
     const registryPorts = registryPort === 0 ? await take(brokers, stored) : wantedByRegistry;
+    await freePorts.assertReachable();
     return { directory, freePorts, ports, registryPorts };
   } catch (error) {
     directory?.close();
+    directory?.undoFirstStart();
     freePorts.release();
     throw error;
   }

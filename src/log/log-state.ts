@@ -55,6 +55,7 @@ export class LogState {
   closed = false;
   /** Whether a temporary failure has been logged since the last successful append. */
   isPostponementLogged = false;
+  lastDiskFailure: unknown;
   /** The kinds of work that are waiting for another program to close a file. Each has been logged. */
   heldWork: Set<HeldWork> | null = null;
   /**
@@ -160,12 +161,13 @@ export class LogState {
    * Any other error takes the log directory offline.
    */
   diskFailed(error: unknown): void {
+    this.lastDiskFailure = error;
     if (!isTemporary(error)) this.writer.fail(error);
     else if (!this.isPostponementLogged) {
       this.isPostponementLogged = true;
       this.environment.logger.warn(`a log operation failed: ${temporaryCauseText(error)}`, {
         log: this.name,
-        error,
+        error: errorMessage(error),
       });
     }
   }

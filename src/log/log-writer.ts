@@ -12,6 +12,7 @@
  * a partly written batch is overwritten. Any other failure is permanent: all waiting callers are rejected, and the log
  * directory goes offline. The next start truncates the torn tail that a failed write leaves.
  */
+
 import type { TimerHandle } from '../base/clock.ts';
 import type { Offset } from '../base/flavor.ts';
 import { microtask } from '../base/microtask.ts';
@@ -22,7 +23,7 @@ import type { FileHandle } from '../io/file-system.ts';
 import type { LogEnvironment } from './log-environment.ts';
 import type { LogTail, TailBlock } from './log-tail.ts';
 import type { LogSegment } from './segment/log-segment.ts';
-import { asStorageError, isFailedSync, isShortage, type StorageError } from './storage-error.ts';
+import { asStorageError, isFailedSync, isShortage, type StorageError, withRemedy } from './storage-error.ts';
 
 /** The largest `flush.ms` that starts a timer. Larger values, such as Kafka's default, leave flushing to the kernel. */
 const FLUSH_MS_MAX = 2 ** 31 - 1;
@@ -62,7 +63,7 @@ interface WriteGroup {
 class PostponedSync extends Error {}
 
 const orPostponed = (error: unknown): unknown =>
-  isShortage(error) && !isFailedSync(error) ? new PostponedSync() : error;
+  isShortage(error) && !isFailedSync(error) ? new PostponedSync(withRemedy(error as Error)) : error;
 
 interface SyncWaiter {
   readonly isBackground: boolean;
@@ -124,6 +125,7 @@ export class LogWriter {
   /** The reason why writes are paused, or null. */
   #held: StorageError | null = null;
   #retryTimer: TimerHandle | null = null;
+  #hasReportedPostponedSync = false;
 
   constructor(options: LogWriterOptions) {
     this.#topicPartition = options.topicPartition;
@@ -434,6 +436,7 @@ export class LogWriter {
       } catch (error) {
         if (!(error instanceof PostponedSync)) this.fail(error);
         else if (this.#failure === null) {
+          this.#reportPostponedSync(error);
           this.#syncWaiters.push(...waiters);
           for (const segment of segments) if (!segment.file.removed) this.addUnsyncedSegment(segment);
           for (const path of paths) this.addUnsyncedPath(path);
@@ -721,6 +724,13 @@ export class LogWriter {
     const error = asStorageError(cause);
     this.stop(error);
     this.#environment.storageFailed(error);
+  }
+
+  /** A start waits for a sync of the metadata log, and would otherwise hang in silence. */
+  #reportPostponedSync({ message }: PostponedSync): void {
+    if (this.#topicPartition.topic !== CLUSTER_METADATA_TOPIC || this.#hasReportedPostponedSync) return;
+    this.#hasReportedPostponedSync = true;
+    this.#environment.logger.error('the metadata log waits for disk space or file descriptors', { reason: message });
   }
 
   cancelFlushTimer(): void {

@@ -149,6 +149,11 @@ export class PartitionLog {
     return this.#state.offline;
   }
 
+  /** The cause of the last KAFKA_STORAGE_ERROR, which a result does not carry. */
+  get diskFailure(): unknown {
+    return this.#state.writer.failure ?? this.#state.lastDiskFailure;
+  }
+
   /** The latest epoch in the leader epoch cache, or -1 if the cache is empty. */
   get latestEpoch(): LeaderEpoch {
     return this.#state.leaderEpochs.latestEpoch;

@@ -56,6 +56,11 @@ const REMEDIES: Readonly<Record<string, string>> = {
     'The whole machine has too many open files. Stop other programs, or raise fs.file-max (kern.maxfiles on macOS).',
 };
 
+/** Whether `withRemedy` knows what to do about the error. */
+export function hasRemedy(error: Error): boolean {
+  return String(codeOf(error)) in REMEDIES;
+}
+
 /** Returns the error's message, followed by the remedy if file descriptors ran out or a file is locked. */
 export function withRemedy(error: Error): string {
   const remedy = REMEDIES[String(codeOf(error) ?? codeOf(error.cause))];

@@ -1,5 +1,5 @@
 /** Finds unused ports, for callers that must know a port before they bind it. */
-import { createServer, type Server } from 'node:net';
+import { type AddressInfo, connect, createServer, type Server } from 'node:net';
 import type { Random } from '../base/random.ts';
 
 /**
@@ -11,6 +11,7 @@ const PORTS = { first: 20_000, count: 10_000 };
 /** The test KDC binds before the brokers do. Its own range keeps it off the ports that a cluster has stored. */
 export const KDC_PORTS = { first: 30_000, count: 2_768 };
 const ATTEMPTS_MAX = 1_000;
+const FORBIDDEN = ['EPERM', 'EACCES', 'ENETUNREACH'];
 
 /**
  * Reserves ports on 127.0.0.1, so that no other FreePorts instance in any process picks them, even before they are
@@ -20,6 +21,8 @@ export class FreePorts {
   readonly #random: Random;
   readonly #range: typeof PORTS;
   readonly #guards: Server[] = [];
+  /** A sandbox may refuse every port. */
+  #lastFailure: Error | undefined;
 
   constructor(random: Random, range = PORTS) {
     this.#random = random;
@@ -30,7 +33,10 @@ export class FreePorts {
   async take(count: number, except: readonly number[] = []): Promise<number[]> {
     const ports: number[] = [];
     for (let attempt = 0; ports.length < count; attempt++) {
-      if (attempt === ATTEMPTS_MAX + count) throw new Error('there is no free port on 127.0.0.1');
+      if (attempt === ATTEMPTS_MAX + count) {
+        const reason = this.#lastFailure === undefined ? '' : `: ${this.#lastFailure.message}`;
+        throw new Error(`there is no free port on 127.0.0.1${reason}`, { cause: this.#lastFailure });
+      }
       const port = this.#range.first + 2 * this.#random.nextInt(this.#range.count / 2);
       if (except.includes(port) || except.includes(port + 1)) continue;
       if (await this.reserve(port)) ports.push(port);
@@ -48,9 +54,23 @@ export class FreePorts {
   /** Reserves a given port. Resolves with false if it is already reserved or in use. */
   async reserve(port: number): Promise<boolean> {
     const guard = await listenOn(port + 1);
-    if (guard === null) return false;
+    if (guard instanceof Error) {
+      this.#lastFailure = guard;
+      return false;
+    }
     this.#guards.push(guard);
     return isFree(port);
+  }
+
+  /** Rejects if a sandbox lets this process listen but not connect. A cluster's brokers would then wait for each other. */
+  assertReachable(): Promise<void> {
+    const [guard] = this.#guards;
+    if (guard === undefined) return Promise.resolve();
+    return new Promise((resolve, reject) => {
+      const socket = connect((guard.address() as AddressInfo).port, '127.0.0.1');
+      socket.on('error', (error: NodeJS.ErrnoException) => FORBIDDEN.includes(error.code ?? '') && reject(error));
+      socket.on('connect', () => socket.destroy()).on('close', () => resolve());
+    });
   }
 
   /** Releases the reservations. Other instances may then take any of the ports that is not bound. */
@@ -62,16 +82,16 @@ export class FreePorts {
 /** Whether this port of 127.0.0.1 can currently be bound. */
 export async function isFree(port: number): Promise<boolean> {
   const server = await listenOn(port);
-  if (server === null) return false;
+  if (server instanceof Error) return false;
   await new Promise((resolve) => server.close(resolve));
   return true;
 }
 
-/** Listens on the port, or returns null if it cannot be bound. The server does not keep the process alive. */
-function listenOn(port: number): Promise<Server | null> {
+/** Listens on the port, or returns why it cannot be bound. The server does not keep the process alive. */
+function listenOn(port: number): Promise<Server | Error> {
   return new Promise((resolve) => {
-    const server = createServer().unref();
-    server.once('error', () => resolve(null));
+    const server = createServer((socket) => socket.destroy()).unref();
+    server.once('error', resolve);
     server.listen(port, '127.0.0.1', () => resolve(server));
   });
 }

@@ -74,11 +74,15 @@ export const listenTcp: Listen = async ({ host, port, backlog }, events) => {
     server.listen({ ...(host === '' ? {} : { host }), port, backlog }, () => {
       server.off('error', reject);
       server.on('error', (error) => events.failed(error));
-      const address = server.address();
-      resolve({
-        port: address !== null && typeof address === 'object' ? address.port : 0,
-        close: () => new Promise((closed) => server.close(() => closed())),
-      });
+      try {
+        const address = server.address();
+        resolve({
+          port: address !== null && typeof address === 'object' ? address.port : 0,
+          close: () => new Promise((closed) => server.close(() => closed())),
+        });
+      } catch (error) {
+        server.close(() => reject(error));
+      }
     });
   });
 };

@@ -541,8 +541,7 @@ function isForeignHost(error: unknown): boolean {
   return ['ENOTFOUND', 'EAI_AGAIN', 'EADDRNOTAVAIL'].includes(codeOf(error));
 }
 
-const USE_OWN_ADDRESS =
-  'If it belongs to a container or another machine, put an address of this one in listeners, or run a single node with --host 127.0.0.1.';
+const USE_OWN_ADDRESS = 'If it belongs to a container or another machine, put an address of this one in listeners.';
 const RESERVED = 'Windows has reserved the port; see `netsh int ipv4 show excludedportrange tcp`.';
 
 function bindError(listener: ListenerOptions, port: number, error: unknown): BindError {
@@ -555,12 +554,17 @@ function bindError(listener: ListenerOptions, port: number, error: unknown): Bin
     case 'EACCES':
       return new BindError(
         `Cannot listen on ${where}: ${process.platform === 'win32' ? RESERVED : 'this user may not use the port.'}`,
+        { cause: error },
       );
     case 'EADDRNOTAVAIL':
-      return new BindError(`Cannot listen on ${where}: this machine has no such address. ${USE_OWN_ADDRESS}`);
+      return new BindError(`Cannot listen on ${where}: this machine has no such address. ${USE_OWN_ADDRESS}`, {
+        cause: error,
+      });
     case 'ENOTFOUND':
     case 'EAI_AGAIN':
-      return new BindError(`Cannot listen on ${where}: the host name is not known. ${USE_OWN_ADDRESS}`);
+      return new BindError(`Cannot listen on ${where}: the host name is not known. ${USE_OWN_ADDRESS}`, {
+        cause: error,
+      });
     default:
       return new BindError(`Cannot listen on ${where}: ${errorMessage(error)}`, { cause: error });
   }

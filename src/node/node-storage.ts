@@ -121,7 +121,9 @@ export class NodeStorage {
     this.#logDirectories = logDirectories;
     if (logDirectories.live.length === 0) {
       const reasons = this.failures.queued.map(({ error }) => withRemedy(error)).join('; ');
-      throw new StartError(`None of the log directories ${paths.join(', ')} can be used: ${reasons}`);
+      throw new StartError(`None of the log directories ${paths.join(', ')} can be used: ${reasons}`, {
+        cause: this.failures.queued[0]?.error,
+      });
     }
     return logDirectories;
   }

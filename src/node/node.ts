@@ -11,6 +11,7 @@
  * broker to clients. Connections that arrive from then on are accepted, and wait until startup has finished.
  */
 
+import { errorStack } from '../base/error-text.ts';
 import { logPackageFailures } from '../base/packages.ts';
 import { KAFKA_RELEASE } from '../base/version.ts';
 import { formatListener, type Listener } from '../config/listeners.ts';
@@ -366,7 +367,9 @@ export class Node {
     if (isStorageFailure) this.#brokerRole?.lifecycle?.close();
     if (this.#stopping !== null) return;
     this.#failure = error;
-    this.#context.logger.error('fatal error; stopping the node', { error: error.stack ?? error.message });
+    this.#context.logger.error('fatal error; stopping the node', {
+      error: isStorageFailure ? error.message : errorStack(error),
+    });
     void this.stop().finally(() => this.#options.onFatal?.(error));
   }
 }

@@ -6,12 +6,14 @@
  *                                     snapshots (KIP-630), named `.checkpoint.part` while they are written
  *     quorum-state                    JSON, `data_version` 0 with kraft.version 0, else 1
  */
+
 import type { LeaderEpoch, Offset } from '../base/flavor.ts';
 import { type Uuid, ZERO_UUID } from '../base/uuid.ts';
 import { atomicWriteFile, writeSynced } from '../io/atomic-write.ts';
 import type { FileSystem } from '../io/file-system.ts';
 import type { LogConfig } from '../log/log-config.ts';
 import type { PartitionLog } from '../log/partition-log.ts';
+import { causeOf } from '../log/storage-error.ts';
 import type { EpochEnd, QuorumLog, QuorumState, QuorumStateStore, SnapshotId } from '../raft/quorum-log.ts';
 
 export const METADATA_DIRECTORY = '__cluster_metadata-0';
@@ -135,7 +137,10 @@ export class PartitionQuorumLog implements QuorumLog {
   append(batches: Buffer, leaderEpoch: LeaderEpoch): Promise<void> {
     const appended = this.#log.appendAsFollower(batches, leaderEpoch);
     if (appended.kind === 'failed') {
-      return Promise.reject(new QuorumStorageError(`${appended.error}: ${appended.message ?? 'append failed'}`));
+      const cause = appended.error === 'KAFKA_STORAGE_ERROR' ? causeOf(this.#log.diskFailure) : undefined;
+      return Promise.reject(
+        new QuorumStorageError(`${appended.error}: ${appended.message ?? 'append failed'}`, { cause }),
+      );
     }
     return appended.written;
   }

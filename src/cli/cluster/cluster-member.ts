@@ -19,6 +19,7 @@ import type { FileSystem } from '../../io/file-system.ts';
 import { providerAccess } from '../../io/regular-file.ts';
 import { nodeIdsOf } from '../../local/cluster-layout.ts';
 import { LocalBroker } from '../../local/local-broker.ts';
+import { withWayOut } from '../../local/start/refusals.ts';
 import { readMetaProperties } from '../../log/directory/directory-files.ts';
 import { LastingStates } from '../../node/lasting-states.ts';
 import { type MetadataProgress, Node } from '../../node/node.ts';
@@ -193,7 +194,8 @@ export function runClusterMember(isForUser: (error: unknown) => error is Error):
             if (command.nodeId === 1) report({ kind: 'startup-configs', configs: startupConfigsOf(started.testkit) });
             report({ kind: 'serving', bootstrapServers: started.bootstrapServers });
           },
-          async (error: unknown) => {
+          async (cause: unknown) => {
+            const error = withWayOut(cause, { syntax: 'flags', ephemeral: command.ephemeral });
             // An unexpected error crashes the process with a stack trace.
             if (!isForUser(error)) throw error;
             const message = error.message + (await portHolderNote(error));

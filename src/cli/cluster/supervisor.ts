@@ -26,6 +26,7 @@ import {
   nodeIdsOf,
 } from '../../local/cluster-layout.ts';
 import { lastingRefusal } from '../../local/lasting-refusal.ts';
+import { withRemedy } from '../../log/storage-error.ts';
 import type { MetadataProgress } from '../../node/node.ts';
 import type { KdcControl } from '../../toolkit/control-api/kdc/kdc-control.ts';
 import type { StartupContent } from '../../toolkit/control-api/seeds/startup-schemas.ts';
@@ -326,6 +327,10 @@ export class Supervisor {
     });
     child.on('error', (error) => {
       reason = error.message;
+      if (!this.#isRunning && !this.#isStopping)
+        this.#startFailure ??= new ClusterError(`Broker ${nodeId} did not start: ${withRemedy(error)}`, {
+          cause: error,
+        });
     });
     onEnded(child, this.#options.timer, () => {
       const { exitCode: code, signalCode: signal } = child;
@@ -411,7 +416,7 @@ export class Supervisor {
       [child.stdout, STDOUT],
       [child.stderr, STDERR],
     ] as const) {
-      if (from === null) continue;
+      if (!from) continue;
       const output = openOutput(to);
       createInterface({ input: from }).on('line', (line) => {
         output.write(line.startsWith('{"level"') ? `${line}\n` : `broker-${nodeId} | ${line}\n`);
@@ -422,5 +427,6 @@ export class Supervisor {
 
 function send(child: ChildProcess, command: MemberCommand): void {
   // Sending fails if the process has just exited, which the listener of `onEnded` deals with.
-  child.send(command, () => undefined);
+  // A child that found no free descriptors has no channel.
+  child.send?.(command, () => undefined);
 }

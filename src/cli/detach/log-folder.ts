@@ -1,4 +1,5 @@
 /** The files of detached brokers. Their names have the port, because one directory can run several brokers. */
+
 import { openSync, readdirSync, readFileSync, renameSync } from 'node:fs';
 import { isAbsolute, join, resolve } from 'node:path';
 import { errorMessage } from '../../base/error-text.ts';
@@ -13,7 +14,8 @@ import { NodeFileSystem } from '../../io/node-file-system.ts';
 import { OWNER_ONLY, readTextIfPresent, replaceFileWithMode } from '../../io/private-files.ts';
 import { attempt, type RecordedProcess, startTimeOf } from '../../io/process-identity.ts';
 import { removeFile } from '../../io/remove-file.ts';
-import { isHeld } from '../../log/storage-error.ts';
+import { refusalText } from '../../local/start/refusals.ts';
+import { isHandleShortage, isHeld } from '../../log/storage-error.ts';
 import type { Instance, InstanceFacts } from '../running-brokers.ts';
 import { formatForTerminal, type LogEntry } from '../terminal-format.ts';
 
@@ -123,7 +125,11 @@ export class LogFolder {
     try {
       return write();
     } catch (error) {
-      const problem = `cannot write the log in ${this.#path}: ${errorMessage(error)}`;
+      const place = `cannot write the log in ${this.#path}`;
+      // Another folder would be refused too.
+      if (isHandleShortage(error) || (error as NodeJS.ErrnoException).code === 'ERR_ACCESS_DENIED')
+        throw new ConfigError(`${printable(place)}: ${refusalText(error)}`);
+      const problem = `${place}: ${errorMessage(error)}`;
       throw new ConfigError(`${printable(problem)}. Set LOG_DIR to another folder.`);
     }
   }

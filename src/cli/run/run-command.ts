@@ -6,6 +6,7 @@ import { suggestionOf } from '../../base/event-text.ts';
 import { OttlaError } from '../../base/ottla-error.ts';
 import { printable } from '../../base/printable.ts';
 import { systemTimer } from '../../base/system.ts';
+import { refusalText } from '../../local/start/refusals.ts';
 import { ALL_PERMISSIONS } from '../../security/authorization/permissions.ts';
 import { type Explainer, findingLines } from '../../toolkit/client/admin/failure-findings.ts';
 import { isProblem } from '../../toolkit/control-api/events/severity.ts';
@@ -54,7 +55,11 @@ export async function runWithBroker(command: RunCommand): Promise<never> {
       ENOENT: 'command not found. Check its name and PATH. For shell syntax, use sh -c.',
       EACCES: 'permission denied. Check that it is an executable file.',
     };
-    report(printable(`cannot run "${command.words[0]}": ${reasons[error.code ?? ''] ?? error.message}`));
+    report(
+      printable(
+        `cannot run "${command.words[0]}": ${reasons[error.code ?? ''] ?? refusalText(error) ?? error.message}`,
+      ),
+    );
     process.exit(error.code === 'ENOENT' ? 127 : 126);
   });
   isRunning = false;

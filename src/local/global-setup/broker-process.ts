@@ -1,7 +1,9 @@
 /** The test runner's handle on the broker's process, which ends when its IPC channel closes. */
+
 import type { OttlaErrorCode } from '../../base/ottla-error.ts';
 import { onOwnMessage, startNodeChild } from '../../io/node-child.ts';
 import { StartError } from '../../node/public-errors.ts';
+import { refusalText } from '../start/refusals.ts';
 import type { SetupRequest } from './setup-request.ts';
 
 export type SetupResponse =
@@ -24,7 +26,7 @@ export async function startBrokerProcess(script: string, request: SetupRequest):
   });
   const ended = new Promise<string>((resolve) => {
     child.once('exit', (code, signal) => resolve(signal ?? `exit code ${code}`));
-    child.on('error', (error) => resolve(error.message));
+    child.on('error', (error) => resolve(refusalText(error) ?? error.message));
   });
   let isStopping = false;
   const stop = async (): Promise<void> => {
@@ -40,7 +42,8 @@ export async function startBrokerProcess(script: string, request: SetupRequest):
       onOwnMessage(child, 'event', (message: SetupResponse) => {
         if (message.event === 'ready' || message.event === 'failed') resolve(message);
       });
-      child.send(request);
+      // A child that could not start has no channel.
+      if (child.pid !== undefined) child.send(request);
     });
     if (response.event === 'failed') throw new StartError(response.message, { code: response.code });
     child.unref();

@@ -3,11 +3,13 @@
  * set-up file once for each run, also in watch mode, and ignores its result. In both, all projects inherit the
  * variables of one process, so they share one broker.
  */
+
 import { isDeepStrictEqual } from 'node:util';
 import { printable } from '../../base/printable.ts';
 import { parseShortcutMode } from '../../config/shortcut-mode.ts';
 import { type BrokerInfo, enclosingBroker } from '../../toolkit/control-api/remote/enclosing-broker.ts';
 import { invalidOption } from '../checked-options.ts';
+import { withWayOut } from '../start/refusals.ts';
 import { startBrokerProcess } from './broker-process.ts';
 import { ignoredFiles, mayDependOnTestOrder, type RunnerArguments } from './project-search.ts';
 import type { GlobalSetup, GlobalSetupOptions } from './setup-options.ts';
@@ -92,7 +94,9 @@ async function provideBroker(script: string, request: SetupRequest): Promise<Run
       'the global set-up has its own options, so the tests use its broker and not that of "ottla run". To use one broker, move the options to ./ottla.yaml.',
     );
   }
-  const broker = await startBrokerProcess(script, request);
+  const broker = await startBrokerProcess(script, request).catch((error: unknown) => {
+    throw withWayOut(error, { syntax: 'options', ephemeral: true });
+  });
   const before = Object.fromEntries(Object.keys(broker.variables).map((name) => [name, process.env[name]]));
   setVariables(broker.variables);
   // Jest then exits after the broker has printed its last warning and freed its port.

@@ -9,6 +9,7 @@ import { foundSources } from './found-sources.ts';
 import type { FrontEnd } from './front-ends.ts';
 import { type GivenOptions, textOf } from './given-options.ts';
 import { expanded, flagOf, type OptionName } from './option-table.ts';
+import { withWayOut } from './refusals.ts';
 
 export interface StartPlan extends GivenOptions {
   readonly frontEnd: FrontEnd;
@@ -42,13 +43,16 @@ export async function withPlan<T>(
   const file = given.project !== undefined || given.foundProjects?.length ? openProject(given, notify) : null;
   const nameOf = (name: OptionName): string =>
     (frontEnd.syntax === 'flags' && (file === null || name in given) && flagOf(name)) || `'${name}'`;
+  let options = given;
   try {
     const own = expanded(given);
     const merged = file === null ? own : mergeProject(file, own, frontEnd, notify);
     const adapted = adapt(merged);
+    options = adapted;
     const found = file === null && adapted.ephemeral ? undefined : foundSources(file, { given: own, merged, adapted });
     return await start(resolved(adapted, { frontEnd, file, found, notify, nameOf }));
-  } catch (error) {
+  } catch (cause) {
+    const error = withWayOut(cause, { ...options, syntax: frontEnd.syntax });
     throw file?.locate(error) ?? error;
   }
 }
