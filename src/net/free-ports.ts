@@ -11,7 +11,7 @@ const PORTS = { first: 20_000, count: 10_000 };
 /** The test KDC binds before the brokers do. Its own range keeps it off the ports that a cluster has stored. */
 export const KDC_PORTS = { first: 30_000, count: 2_768 };
 const ATTEMPTS_MAX = 1_000;
-const FORBIDDEN = ['EPERM', 'EACCES', 'ENETUNREACH'];
+const FORBIDDEN = ['EPERM', 'EACCES', 'ENETUNREACH', 'ETIMEDOUT'];
 
 /**
  * Reserves ports on 127.0.0.1, so that no other FreePorts instance in any process picks them, even before they are

@@ -126,6 +126,7 @@ function socketAdvice({ code, syscall }: Refusal, start: RefusedStart): string {
   }
   const sandbox = 'If a sandbox or a firewall is in use, it must allow listening and connecting on this machine.';
   if (code === 'EACCES' && syscall === 'listen') return `Choose another port, above 1023. ${sandbox}`;
+  if (code === 'ENETUNREACH' || code === 'ETIMEDOUT') return `Check that the loopback interface is up. ${sandbox}`;
   return `The system refused a socket. ${sandbox}`;
 }
 

@@ -63,6 +63,7 @@ test.each([
   ['a socket', NO_LISTENING, [], /EPERM.*sandbox/],
   ["a cluster's sockets", NO_LISTENING, CLUSTER, /EPERM.*sandbox/],
   ["a cluster's connections", NO_CONNECTING, CLUSTER, /EPERM.*sandbox/],
+  ['the loopback interface', NO_CONNECTING.replaceAll('EPERM', 'ETIMEDOUT'), CLUSTER, /loopback interface is up/],
   ["a cluster's processes", NO_PROCESS, CLUSTER, /refused a new process/],
   ['a detached process', NO_PROCESS, ['--detach'], /refused a new process/],
 ])('the command names the way out if the system refuses %s', async (_, preload, args, advice) => {
