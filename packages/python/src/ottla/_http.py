@@ -12,6 +12,7 @@ import warnings
 from typing import Any, TypeVar, cast
 from urllib.parse import quote, urlencode, urlsplit
 
+from ._connection import Connection
 from ._conversions import camel_case, decode, to_json, without_none
 from ._errors import OttlaError, with_log
 from ._event_loop import close_on_cancel
@@ -76,12 +77,8 @@ class ControlPort:
         raise OttlaError(parsed["code"], parsed["message"], parsed.get("kafkaError"))
 
     def _exchange(self, method: str, path: str, body: bytes | None, timeout: float) -> tuple[int, bytes]:
-        if self._tls is None:
-            connection = http.client.HTTPConnection(self._address, timeout=timeout)
-        else:
-            connection = http.client.HTTPSConnection(self._address, timeout=timeout, context=self._tls)
-        with contextlib.closing(connection):
-            connection.connect()
+        with contextlib.closing(Connection(self._address)) as connection:
+            connection.open(self._tls, timeout)
             close_on_cancel(connection.sock)
             # The broker refuses a body above its limit without reading it. Its response then explains the failure.
             with contextlib.suppress(ConnectionError):

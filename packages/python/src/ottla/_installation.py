@@ -15,7 +15,10 @@ _OWN_NODE = "set OTTLA_NODE to the path of Node.js 24"
 
 def broker_command() -> list[str]:
     if not _MAIN.is_file():
-        raise StartError("OTTLA_START_FAILED", f"The installation lacks {_MAIN}. Reinstall the ottla package.")
+        message = f"The installation lacks {_MAIN}. Reinstall the ottla package."
+        if "pyfakefs" in type(os).__module__:
+            message = "The broker cannot start while pyfakefs is active. Request ottla or ottla_session before fs."
+        raise StartError("OTTLA_START_FAILED", message)
     return [_node(), str(_MAIN)]
 
 

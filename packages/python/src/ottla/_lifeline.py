@@ -10,6 +10,8 @@ _open: set["Lifeline"] = set()
 
 class Lifeline:
     def __init__(self) -> None:
+        # A test may fake the file system later, and the fake does not know the pipe.
+        self._close = os.close
         with _lock:
             self.reading_end, self._writing_end = os.pipe()
             _open.add(self)
@@ -23,7 +25,7 @@ class Lifeline:
         with _lock:
             if self in _open:
                 _open.remove(self)
-                os.close(self._writing_end)
+                self._close(self._writing_end)
 
 
 def _close_inherited() -> None:

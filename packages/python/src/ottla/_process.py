@@ -20,6 +20,7 @@ _LOG_LINES_KEPT = 1000
 _LOG_LINES_SHOWN = 20
 _STOP_TIMEOUT_SECONDS = 30
 _DRAIN_TIMEOUT_SECONDS = 5
+_POLL_INTERVAL_SECONDS = 0.005
 
 # With its own process group, the broker survives Ctrl-C in a debugger, and still serves while fixtures are torn down.
 if sys.platform == "win32":
@@ -142,9 +143,14 @@ class BrokerProcess:
         raise StartError(code, message, self.last_log_lines())
 
     def _has_exited(self, wait: float) -> bool:
-        with contextlib.suppress(subprocess.TimeoutExpired):
-            self._child.wait(wait)
-        return self._child.returncode is not None
+        # Popen.wait measures its timeout with a clock that the test may have frozen. Under gevent, it also sleeps
+        # through the closing of the broker's input, which is deferred until the event loop wakes.
+        pause = threading.Event()
+        for _ in range(round(wait / _POLL_INTERVAL_SECONDS)):
+            if self._child.poll() is not None:
+                break
+            pause.wait(_POLL_INTERVAL_SECONDS)
+        return self._child.poll() is not None
 
     def _kill(self) -> None:
         self._child.kill()

@@ -21,6 +21,16 @@ def event_cursor(broker: Broker) -> str | None:
 
 
 def report_sections(broker: Broker, after: str | None) -> list[tuple[str, str]]:
+    """An error in a report's hook would end the whole session, and the test's mocks may still be in force."""
+    try:
+        return _sections(broker, after)
+    except KeyboardInterrupt:
+        raise
+    except BaseException as error:  # The error of pytest.fail is not an Exception.
+        return [("Ottla events", f"The events are not available. {error!r}")]
+
+
+def _sections(broker: Broker, after: str | None) -> list[tuple[str, str]]:
     events = _describe_activity(broker, after)
     findings = _describe_findings(broker)
     if findings is None:
@@ -61,11 +71,14 @@ def _attempt(call: Callable[[], str], timeout_seconds: float) -> str | None:
 
     def run() -> None:
         nonlocal text
-        with contextlib.suppress(Exception):
+        with contextlib.suppress(BaseException):
             text = call()
 
-    thread = threading.Thread(target=run, name="ottla-report", daemon=True)
-    thread.start()
+    try:
+        thread = threading.Thread(target=run, name="ottla-report", daemon=True)
+        thread.start()
+    except Exception:
+        return ""
     thread.join(timeout_seconds)
     return None if thread.is_alive() else text
 
