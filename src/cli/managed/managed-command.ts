@@ -15,7 +15,7 @@ import type { StartCommand } from '../command-line.ts';
 import { openOutput, STDERR } from '../descriptor-output.ts';
 import { createLogger } from '../logger.ts';
 import { prepareForLoad } from '../process-tuning.ts';
-import { onStopSignals } from '../stop-signals.ts';
+import { onStopSignals, onTermination } from '../stop-signals.ts';
 import { withContainerVariables } from './container-variables.ts';
 import { parseJsonOptions, readOptionsFile } from './json-options.ts';
 import { firstLine, inputClosed } from './launcher-input.ts';
@@ -36,8 +36,11 @@ export async function runManaged(command: StartCommand, hooks: PlanHooks): Promi
   };
   // This covers a crash and a timeout during startup.
   process.once('exit', () => print(failedLine(new StartError('The process exited before it served. See its log.'))));
+  // Java's launcher sets this private variable. It cannot give a child its own process group, and the JVM's shutdown hooks
+  // still need the broker after Ctrl-C.
+  const onSignals = process.env['OTTLA_IGNORE_TERMINAL_SIGNALS'] === '1' ? onTermination : onStopSignals;
   const stopRequested = new Promise<string>((resolve) => {
-    onStopSignals(systemClock, { stop: resolve, forceExit: () => process.exit(1) });
+    onSignals(systemClock, { stop: resolve, forceExit: () => process.exit(1) });
     void inputClosed(process.stdin).then(() => resolve('standard input closed'));
   });
   void stopRequested.then(() => systemTimer.schedule(STOP_TIMEOUT_MS, () => process.exit(1)));

@@ -45,6 +45,8 @@ final class BrokerProcess {
     }
     builder.environment().keySet().removeIf(name -> name.toUpperCase(Locale.ROOT).startsWith("NODE_"));
     builder.environment().put("OTTLA_CACHE_DIR", installation.cache().toString());
+    // The child shares the JVM's process group, but must survive a thread dump, and serve shutdown hooks after Ctrl-C.
+    builder.environment().put("OTTLA_IGNORE_TERMINAL_SIGNALS", "1");
     process = spawn(builder);
     logReader = background("log", () -> readLines(process.getErrorStream(), line -> remember(line, logListener)));
   }

@@ -111,6 +111,22 @@ class SeparateJvmTest {
     }
   }
 
+  /** A terminal sends these signals to both processes. */
+  @Test
+  void servesShutdownHooksAfterTheSignalsOfATerminal() throws IOException, InterruptedException {
+    Process jvm = launch(Map.of(), List.of("-Dhook=true"));
+    long pid = awaitBrokerPid(jvm);
+    for (String signal : List.of("QUIT", "INT", "HUP")) {
+      assertEquals(0, new ProcessBuilder("sh", "-c", "kill -" + signal + " " + pid).start().waitFor());
+    }
+
+    // The JVM may have inherited an ignored SIGINT, and SIGTERM runs the same hooks.
+    jvm.toHandle().destroy();
+    assertEquals(List.of("the hook read 1"), jvm.inputReader().lines().limit(1).toList());
+    jvm.waitFor();
+    awaitEnd(pid);
+  }
+
   @Test
   void leavesNoProcessAfterTheJvmIsKilled() throws IOException, InterruptedException {
     Process jvm = launch(Map.of(), List.of(), "3");

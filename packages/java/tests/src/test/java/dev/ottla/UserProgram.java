@@ -10,6 +10,9 @@ final class UserProgram {
     Ottla.Builder builder = Ottla.builder().topic("orders");
     Ottla kafka = arguments.length == 0 ? builder.start() : builder.brokers(Integer.parseInt(arguments[0])).start();
     kafka.produce("orders", "a", "1");
+    if (Boolean.getBoolean("hook")) {
+      Runtime.getRuntime().addShutdownHook(new Thread(() -> System.out.println("the hook read " + kafka.records("orders").size())));
+    }
     System.out.println(kafka.awaitRecords("orders", 1).get(0).keyText() + " " + kafka.pid());
     System.in.readAllBytes();
   }
