@@ -132,3 +132,13 @@ test('a broker without shortcuts names none', async () => {
   await autoCreate(kafka, 'empty');
   expect(await kafka.explain({ relevant: true })).not.toHaveProperty('emptyAutoCreatedTopics');
 });
+
+test.each([
+  ['throws', () => JSON.parse('')],
+  ['has no text', async () => undefined],
+])('a report never rejects, even if a stub of the explanation %s', async (_outcome, explain) => {
+  const kafka = await start();
+  await kafka.createTopic('evidence');
+  vi.spyOn(kafka, 'explain').mockImplementation(explain);
+  expect(await failureReport(kafka)).toMatch(/topic-created: .*evidence[^\n]*$/);
+});

@@ -3,6 +3,7 @@
  * and a failure on it would not show whether the request was applied.
  */
 
+import type { ClientRequest, RequestOptions } from 'node:http';
 import type { Timer } from '../../../base/clock.ts';
 import type { Endpoint } from '../../../config/listeners.ts';
 import { literalAddress } from '../../../net/host-lookup.ts';
@@ -62,12 +63,11 @@ export function sendHttp(
   const { method, path, body, timeoutMs, signal, responseBytesMax = Number.POSITIVE_INFINITY } = call;
   const waitsForContinue = body !== undefined && target.isForeign !== true;
   return new Promise((resolve) => {
-    const request = process.getBuiltinModule(tls === undefined ? 'node:http' : 'node:https').request({
+    const request = unmockedRequest(tls !== undefined, {
       ...address,
       method,
       path,
       headers: headersOf(target, call),
-      agent: false,
       // The server name extension must not hold an IP address (RFC 6066).
       ...(tls && {
         ...verificationOptions(tls),
@@ -138,6 +138,18 @@ export function sendHttp(
       });
     }
   });
+}
+
+/**
+ * nock and msw replace `request` and `ClientRequest` in `node:http`, often before Ottla is imported, and then refuse or
+ * stall these calls. The module that defines the class still has the original.
+ */
+function unmockedRequest(isSecure: boolean, options: RequestOptions): ClientRequest {
+  const http = process.getBuiltinModule('node:http');
+  const original = process.getBuiltinModule('node:_http_client') as Partial<typeof http> | undefined;
+  const { Agent } = isSecure ? process.getBuiltinModule('node:https') : http;
+  const Request = original?.ClientRequest ?? http.ClientRequest;
+  return new Request({ ...options, protocol: isSecure ? 'https:' : 'http:', agent: new Agent() });
 }
 
 function headersOf({ login, token, isForeign = false }: HttpTarget, { body }: HttpCall): Record<string, string> {

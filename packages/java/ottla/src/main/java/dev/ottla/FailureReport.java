@@ -3,7 +3,7 @@ package dev.ottla;
 import dev.ottla.internal.FailureFindings;
 import java.util.List;
 
-/** Writes the text that a test framework adds to a failure. */
+/** Writes the text that a test framework adds to a failure. Its own failures, even those of a test's mocks, become text. */
 final class FailureReport {
   private static final int SHOWN_EVENTS = 50;
 
@@ -21,7 +21,7 @@ final class FailureReport {
       return events.isEmpty()
           ? "Ottla recorded no events during this test."
           : "Ottla's last events during this test:\n  " + String.join("\n  ", events);
-    } catch (OttlaException e) {
+    } catch (RuntimeException | AssertionError e) {
       return "Ottla's events are not available: " + e.getMessage();
     }
   }
@@ -32,8 +32,8 @@ final class FailureReport {
           .map(fault -> JsonWriter.write(fault.rule()) + (fault.nearestMiss() == null ? "" : " " + fault.nearestMiss()))
           .toList();
       return faults.isEmpty() ? "" : "\nFaults that were never hit:\n  " + String.join("\n  ", faults);
-    } catch (OttlaException e) {
-      return "\nOttla's faults are not available (" + e.code() + ").";
+    } catch (RuntimeException | AssertionError e) {
+      return "\nOttla's faults are not available (" + (e instanceof OttlaException known ? known.code() : e) + ").";
     }
   }
 }

@@ -8,8 +8,12 @@ import dev.ottla.internal.EventCursor;
 import dev.ottla.internal.FailureFindings;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.net.CookieHandler;
+import java.net.CookieManager;
+import java.net.URI;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -26,6 +30,25 @@ class ExplainTest {
       String report = kafka.failureReport(Instant.EPOCH);
       assertTrue(Thread.interrupted());
       assertTrue(report.contains("\nOttla's findings:\n  " + explanation.text() + "\n  Note: Group \"other\""), report);
+    }
+  }
+
+  @Test
+  void reportsWhateverGoesWrongInsteadOfThrowing() {
+    try (Ottla kafka = Ottla.start()) {
+      CookieHandler previous = CookieHandler.getDefault();
+      CookieHandler.setDefault(new CookieManager() {
+        @Override
+        public Map<String, List<String>> get(URI uri, Map<String, List<String>> headers) {
+          throw new AssertionError("an unexpected request");
+        }
+      });
+      try {
+        String report = kafka.failureReportAfter("");
+        assertTrue(report.startsWith("Ottla's events are not available: an unexpected request"), report);
+      } finally {
+        CookieHandler.setDefault(previous);
+      }
     }
   }
 

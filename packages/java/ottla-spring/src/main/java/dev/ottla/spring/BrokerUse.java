@@ -60,8 +60,8 @@ final class BrokerUse {
       List<String> events =
           all.stream().filter(event -> !later.contains(event)).limit(SHOWN_REJECTIONS).map(KafkaEvent::toString).toList();
       return events.isEmpty() ? "" : "\nRejected before this test:\n  " + String.join("\n  ", events);
-    } catch (OttlaException e) {
-      return "\nEarlier events are not available (" + e.code() + ").";
+    } catch (RuntimeException | AssertionError e) {
+      return "\nEarlier events are not available (" + (e instanceof OttlaException known ? known.code() : e) + ").";
     }
   }
 
