@@ -14,6 +14,17 @@ if (!isSupported && process.versions.bun === undefined && process.versions.deno 
   process.exit(1);
 }
 
+/** A bundler copies this file into its output, but not the files beside it. */
+function movedError(cause) {
+  const message =
+    'Ottla cannot find its own files. If this program was bundled, keep the package "ottla" external, as with ' +
+    'serverExternalPackages in Next.js, externals in webpack, --external in esbuild or ssr.external in Vite. Otherwise, reinstall Ottla.';
+  return Object.assign(new Error(message, cause && { cause }), { code: 'OTTLA_START_FAILED' });
+}
+
+// A bundle that is an ES module may lack `require` too.
+if (typeof __dirname === 'undefined') throw movedError();
+
 const { Buffer } = require('node:buffer');
 const fs = process.getBuiltinModule('node:fs');
 // A test may replace this function later, and count its calls.
@@ -26,6 +37,18 @@ const { constants, Script } = require('node:vm');
 const { name, parts } = MANIFEST;
 const file = join(__dirname, name);
 
+/**
+ * A part must still load after the installation was upgraded or deleted, or when the process has run out of file
+ * descriptors. The CLI keeps the file open. The library reads it whole, because a test may mock the file system.
+ */
+function openSource() {
+  try {
+    return require.main === module ? fs.openSync(file, 'r') : readFileSync(file);
+  } catch (error) {
+    throw error.code === 'ENOENT' ? movedError(error) : error;
+  }
+}
+
 // Jest evaluates this file once per test file, in a sandbox whose `process` is a copy that never emits `exit`. What must
 // exist only once is therefore kept on the real one.
 const probe = new Script('process');
@@ -33,9 +56,7 @@ const realProcess = probe.runInThisContext();
 const stateKey = Symbol.for(file);
 if (realProcess[stateKey] === undefined) {
   const value = {
-    // A part must still load after the installation was upgraded or deleted, or when the process has run out of file
-    // descriptors. The CLI keeps the file open. The library reads it whole, because a test may mock the file system.
-    source: require.main === module ? fs.openSync(file, 'r') : readFileSync(file),
+    source: openSource(),
     /** The compiled script of each part. */
     scripts: new Map(),
     /** The parts whose caches this process may improve, with the size of the cache that exists. */
