@@ -11,7 +11,8 @@ final class UserProgram {
     Ottla kafka = arguments.length == 0 ? builder.start() : builder.brokers(Integer.parseInt(arguments[0])).start();
     kafka.produce("orders", "a", "1");
     if (Boolean.getBoolean("hook")) {
-      Runtime.getRuntime().addShutdownHook(new Thread(() -> System.out.println("the hook read " + kafka.records("orders").size())));
+      Runnable hook = () -> System.out.println("the hook read " + kafka.records("orders").size());
+      Runtime.getRuntime().addShutdownHook(new Thread(hook));
     }
     System.out.println(kafka.awaitRecords("orders", 1).get(0).keyText() + " " + kafka.pid());
     System.in.readAllBytes();
