@@ -14,7 +14,7 @@
 import type { LeaderEpoch, Offset } from '../base/flavor.ts';
 import type { FileSystem } from '../io/file-system.ts';
 import { type EpochEntry, readLeaderEpochCheckpoint, writeLeaderEpochCheckpoint } from './directory/checkpoint-file.ts';
-import { replaceEvenIfOpen } from './segment/renames.ts';
+import { replaceEvenIfOpen } from './replace-open-file.ts';
 
 export class LeaderEpochCache {
   readonly #fileSystem: FileSystem;
