@@ -167,14 +167,21 @@ it('keeps the order of topics that are all being written, and puts a new one bef
   for (const time of [42_000, 44_000]) expect(poll(time, once)).toEqual(['z', ...first.slice(0, -1)]);
 });
 
-it('holds the rows with new values, and adds new items below them', () => {
+it('holds the rows with new values, and puts new items into the free cells', () => {
   const producers = [producer('twin', 'b'), producer('twin', 'c')];
   const before = layOut(items({ topics: [topic('b'), topic('c'), topic('d')], producers }));
   const now = items({ topics: [topic('a'), topic('b', { read: false }), topic('c')], producers });
   const { rows, edges } = heldLayout(before, { all: now, selected: now });
   expect([...rows].map(([{ name, mark }, row]) => `${row} ${name} ${mark}`)).toEqual([
     ...['0 twin null', '0 b No reader', '1 twin null', '1 c null'],
-    '3 a null',
+    '2 a null',
   ]);
   expect(edges).toHaveLength(2);
+});
+
+it('has a cell for a new group beside a full column of held topics', () => {
+  const before = layOut(select(items({ topics: many }), { ...PLAIN, showsIdle: true }));
+  const now = items({ topics: many, groups: [group('g', 't1')] });
+  const { rows, rowCount } = heldLayout(before, { all: now, selected: now });
+  expect([rows.get(now.consumers[0]!), rows.size, rowCount]).toEqual([0, COLUMN_ITEMS_MAX + 1, COLUMN_ITEMS_MAX]);
 });
