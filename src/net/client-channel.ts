@@ -7,6 +7,8 @@ import type { ConnectionContext } from '../wire/connection-context.ts';
 export interface ClientMessage {
   readonly peer: ConnectionContext;
   readonly request?: IncomingMessage;
+  /** The connection was refused instead, because it sent neither TLS nor HTTP to a TLS listener. */
+  readonly lacksTls?: true;
 }
 
 export const clientChannel = channel('ottla.client');

@@ -35,6 +35,7 @@ import { PendingHandshakes } from './pending-handshakes.ts';
 import { type EventRecorder, loginDenied } from './refusal-events.ts';
 import type { ServerMemory } from './server-memory.ts';
 import type { ServerTls } from './tls-context.ts';
+import { NOT_TLS } from './tls-handshake.ts';
 
 export interface ListenerOptions {
   /** Kafka's listener name, upper case. */
@@ -398,6 +399,7 @@ export class SocketServer {
     const { tls, logger, events } = this.#options;
     const failed = (cause: string | null): void => {
       const fields = { listener: peer.listenerName, client: `${peer.clientAddress}:${peer.clientPort}` };
+      if (cause === NOT_TLS) clientChannel.publish({ peer, lacksTls: true } satisfies ClientMessage);
       if (cause !== null) {
         const event = loginDenied(peer, `TLS handshake failed: ${cause}`);
         events?.record(event);

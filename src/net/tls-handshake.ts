@@ -29,6 +29,8 @@ export interface HandshakeEvents {
 type Verdict = { readonly user: string | null } | { readonly alert: number; readonly cause: string };
 
 const PLAIN_HTTP = 'it looks like an HTTP request';
+export const NOT_TLS =
+  'the client does not use TLS (set its security.protocol to SSL or SASL_SSL, as on this listener)';
 const SERVER_SECRET_LABEL = 'SERVER_TRAFFIC_SECRET_0 ';
 
 /**
@@ -124,9 +126,7 @@ function causeOf(error: NodeJS.ErrnoException, { context }: ServerTls): string |
   if (error.code === 'ECONNRESET' || error.code === 'EPIPE') return null;
   const text = tlsErrorText(error);
   if (/^https? (proxy )?request/.test(text)) return PLAIN_HTTP;
-  if (/wrong version number|packet length too long|unknown protocol/.test(text)) {
-    return 'the client does not use TLS (set its security.protocol to SSL or SASL_SSL, as on this listener)';
-  }
+  if (/wrong version number|packet length too long|unknown protocol/.test(text)) return NOT_TLS;
   if (isCertificateAlert(text)) {
     const { own } = context.certificates;
     const cause = `the client rejected this listener's certificate ${quotedSubject(own[0]!)} (${text})`;

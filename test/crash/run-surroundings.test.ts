@@ -33,7 +33,7 @@ const BROWSER = `
   const url = new URL(JSON.parse(process.env.OTTLA_BROKER_INFO).httpUrl);
   const get = (options) => new Promise((resolve) =>
     require(url.protocol.slice(0, -1)).get(url, options, (response) => resolve(response.resume())).on('error', resolve));
-  const headers = { 'sec-fetch-site': 'none', accept: 'text/html' };
+  const headers = { 'user-agent': 'Mozilla/5.0', accept: 'text/html' };
   require('net').connect(url.port, url.hostname).unref();
   const visit = get({ headers }).then(() => get({ headers, rejectUnauthorized: false }));`;
 
@@ -45,6 +45,21 @@ test.each([[[]], [['--tls']], [['--brokers', '3']]])('with %j, the console is no
   expect(await stderrAfter('get({ rejectUnauthorized: false })')).not.toContain(UNUSED);
   const topics = JSON.stringify([ottlaMainPath(), 'topics']);
   expect(await stderrAfter(`require('child_process').execFileSync(process.execPath, ${topics})`)).not.toContain(UNUSED);
+});
+
+test('a client without TLS counts, also beside the console', async () => {
+  const client = `require('net').connect(url.port, url.hostname).on('error', () => {}).resume().write(Buffer.alloc(64))`;
+  const { stderr } = await project()('--tls', '--', node, '-e', `${BROWSER} visit.then(() => ${client})`);
+  expect(stderr).not.toContain(UNUSED);
+});
+
+test("says nothing about a file's only listener if --port serves it", async () => {
+  const port = String(await freePort());
+  const ottla = project({ 'ottla.yaml': `config: { listeners: "PLAINTEXT://localhost:${port}" }` });
+  expect(await ottla('--port', port, '--', node, ottlaMainPath(), 'topics')).toMatchObject({
+    exitCode: 0,
+    stderr: expect.not.stringContaining('listeners'),
+  });
 });
 
 test("names the flag that restores the file's listeners, and blames none of their settings", async () => {

@@ -1,6 +1,5 @@
 /** Notices whether another process has connected to any port of this one, with any protocol. */
 import { subscribe } from 'node:diagnostics_channel';
-import type { IncomingMessage } from 'node:http';
 import type { Socket } from 'node:net';
 import { type ClientMessage, clientChannel } from '../../net/client-channel.ts';
 import { TLS_SOCKET_CHANNEL } from '../../net/node-socket.ts';
@@ -24,8 +23,8 @@ export function watchForClients(): () => Usage {
       socket.once('connect', () => own.add(socket.localPort));
     });
 
-  // A browser also opens spare connections, and fails handshakes until its user accepts the certificate.
-  let hasBrowser = false;
+  /** The User-Agent of each browser that has requested the console's page. */
+  const browsers = new Set<string | undefined>();
   const peers = new Set<ConnectionContext>();
   const requesting = new Set<number>();
   const noteKafkaClients = (): void => {
@@ -35,22 +34,21 @@ export function watchForClients(): () => Usage {
     }
   };
   clientChannel.subscribe((message) => {
-    const { peer, request } = message as ClientMessage;
-    if (request === undefined) {
+    const { peer, request, lacksTls } = message as ClientMessage;
+    const agent = request?.headers['user-agent'];
+    if (request?.url?.split('?')[0] === '/' && request.headers.accept?.startsWith('text/html')) browsers.add(agent);
+    if (lacksTls || (request !== undefined && !browsers.has(agent))) requesting.add(peer.clientPort);
+    else if (request === undefined) {
       noteKafkaClients();
       peers.add(peer);
-    } else if (isOfConsole(request)) hasBrowser = true;
-    else requesting.add(peer.clientPort);
+    }
   });
 
   return () => {
     noteKafkaClients();
+    // A browser also opens spare connections, and fails handshakes until its user accepts the certificate.
+    const hasBrowser = browsers.size > 0;
     if ([...(hasBrowser ? requesting : accepted)].some((port) => !own.has(port))) return 'client';
     return hasBrowser ? 'console' : 'none';
   };
-}
-
-/** Only browsers send Sec-Fetch-Site, and only to loopback or over TLS. Elsewhere, their User-Agent identifies them. */
-function isOfConsole({ headers }: IncomingMessage): boolean {
-  return 'sec-fetch-site' in headers || /^Mozilla\/.* (Chrome|Firefox|Safari)\//.test(headers['user-agent'] ?? '');
 }

@@ -11,16 +11,21 @@ export function ignoredPortOf({ file, port }: StartPlan): number | undefined {
 }
 
 /** Says that the file's listeners are left out, and how to use them. Returns null if none are. */
-export function ignoredListenersOf({ file, settings, frontEnd, cluster }: StartPlan): string | null {
+export function ignoredListenersOf({ file, settings, frontEnd, cluster, port }: StartPlan): string | null {
   const config = file?.options.config ?? {};
   if (file === null || config['listeners'] === undefined || settings.has('listeners')) return null;
+  const servedPort = /^PLAINTEXT:\/\/[^,]*:(\d+)$/i.exec(String(config['listeners']).trim())?.[1];
+  if (Number(servedPort) === port) return null;
+
   const fact = `This broker does not use the listeners of ${file.path}, so that it can run beside another one.`;
   if (cluster !== null) return printable(`${fact} A cluster chooses its own.`);
 
   const names = ['listeners', 'advertised.listeners'].filter((name) => name in config && !settings.has(name));
   const flags = names.map((name) => `--override ${shellWord(`${name}=${config[name]}`)}`);
   const remedy =
-    frontEnd.syntax === 'flags' ? `add ${flags.join(' ')}` : `repeat ${names.join(' and ')} in the option 'config'`;
+    frontEnd.syntax === 'flags'
+      ? `${port ? 'replace --port with' : 'add'} ${flags.join(' ')}`
+      : `repeat ${names.join(' and ')} in the option 'config'`;
   return printable(`${fact} If the tests connect to them, ${remedy}`);
 }
 
