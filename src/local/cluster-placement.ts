@@ -37,7 +37,7 @@ export async function placeCluster(
     await freePorts.retake(stored, [...wanted, ...wantedByRegistry, ...stored]);
     const ports = port === 'free' ? await take(brokers, stored) : wanted;
     const registryPorts = registryPort === 0 ? await take(brokers, stored) : wantedByRegistry;
-    await freePorts.assertReachable();
+    if (brokers > 1) await freePorts.assertReachable();
     return { directory, freePorts, ports, registryPorts };
   } catch (error) {
     directory?.close();

@@ -1,6 +1,7 @@
 /** Finds unused ports, for callers that must know a port before they bind it. */
 import { type AddressInfo, connect, createServer, type Server } from 'node:net';
 import type { Random } from '../base/random.ts';
+import { nextIteration } from '../base/system.ts';
 
 /**
  * The ports are chosen below the ephemeral range, which starts at 32768 on Linux and at 49152 elsewhere. An ephemeral
@@ -12,6 +13,8 @@ const PORTS = { first: 20_000, count: 10_000 };
 export const KDC_PORTS = { first: 30_000, count: 2_768 };
 const ATTEMPTS_MAX = 1_000;
 const FORBIDDEN = ['EPERM', 'EACCES', 'ENETUNREACH', 'ETIMEDOUT'];
+/** The kernel completes a connection on loopback at once, however busy the process is, unless it drops the packets. */
+const CONNECT_TIMEOUT_MS = 10_000;
 
 /**
  * Reserves ports on 127.0.0.1, so that no other FreePorts instance in any process picks them, even before they are
@@ -67,7 +70,13 @@ export class FreePorts {
     const [guard] = this.#guards;
     if (guard === undefined) return Promise.resolve();
     return new Promise((resolve, reject) => {
-      const socket = connect((guard.address() as AddressInfo).port, '127.0.0.1');
+      const { port } = guard.address() as AddressInfo;
+      const socket = connect({ host: '127.0.0.1', port, timeout: CONNECT_TIMEOUT_MS });
+      const fields = { code: 'ETIMEDOUT', syscall: 'connect' };
+      // After a pause of the process, the timer fires before the event loop has seen the connection.
+      socket.on('timeout', () =>
+        nextIteration(() => socket.destroy(Object.assign(new Error(`connect ETIMEDOUT 127.0.0.1:${port}`), fields))),
+      );
       socket.on('error', (error: NodeJS.ErrnoException) => FORBIDDEN.includes(error.code ?? '') && reject(error));
       socket.on('connect', () => socket.destroy()).on('close', () => resolve());
     });

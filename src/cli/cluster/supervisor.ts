@@ -26,6 +26,7 @@ import {
   nodeIdsOf,
 } from '../../local/cluster-layout.ts';
 import { lastingRefusal } from '../../local/lasting-refusal.ts';
+import { PROCESS_LIMIT_ADVICE } from '../../local/start/refusals.ts';
 import { withRemedy } from '../../log/storage-error.ts';
 import type { MetadataProgress } from '../../node/node.ts';
 import type { KdcControl } from '../../toolkit/control-api/kdc/kdc-control.ts';
@@ -338,6 +339,9 @@ export class Supervisor {
       member.child = null;
       this.#changes.exited(nodeId);
       this.#reportChange();
+      // Node.js aborts if it cannot create its threads.
+      if (signal === 'SIGABRT' && !this.#isRunning)
+        reason ??= `signal ${signal}, as when the system refuses a thread. ${PROCESS_LIMIT_ADVICE}`;
       this.#onExit(member, reason ?? (signal === null ? `exit code ${code}` : `signal ${signal}`), keys);
       this.#wake();
     });

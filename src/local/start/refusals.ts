@@ -20,6 +20,8 @@ interface Refusal extends NodeJS.ErrnoException {
 export type RefusedStart = Pick<FrontEnd, 'syntax'> &
   Pick<GivenOptions, 'ephemeral' | 'dataDir' | 'propertiesFile' | 'config'>;
 
+export const PROCESS_LIMIT_ADVICE =
+  'Free some memory, or raise the limit on processes with "ulimit -u", or "--pids-limit" in Docker.';
 const SOCKET_CALL = /^(listen|bind|connect|accept|address|getaddrinfo)/;
 const UNADVISED_CODES = ['OTTLA_START_FAILED', 'OTTLA_PORT_IN_USE'];
 const DIRECTORY_SETTINGS = ['log.dirs', 'log.dir', 'metadata.log.dir'];
@@ -89,22 +91,31 @@ function isOfDataDirectory(path: string, { dataDir = 'data' }: RefusedStart): bo
 }
 
 function dataProblem({ code, syscall }: Refusal): string {
-  if (code === 'ENOSPC' || code === 'EDQUOT') return "The data directory's disk has no space left for this user.";
+  if (code === 'ENOSPC' || code === 'EDQUOT')
+    return "The data directory's disk has no space left for this user. To keep its records, free some space.";
   if (code === 'EROFS') return 'The data directory is on a read-only file system.';
   if (code === 'EIO') return "The data directory's disk has failed.";
   if (syscall === 'fsync' || syscall === 'fdatasync')
     return "The data directory's file system cannot sync, as on some shared folders, so records would not be safe there.";
   if (code === 'EACCES' || code === 'EPERM')
-    return 'This user lacks a permission in the data directory, or its file system forbids the operation.';
+    return 'This user lacks a permission in the data directory, or its file system forbids the operation. To keep its records, correct its owner or permissions.';
   if (code === 'ENOTDIR' || code === 'EEXIST' || code === 'EISDIR')
     return 'A file or a broken link stands where a folder must be, or the reverse.';
+  if (code === 'ELOOP') return "The data directory's path has a loop of symbolic links.";
+  if (code === 'ENAMETOOLONG') return "The data directory's path is too long.";
   return 'The system refused an operation that the data directory needs.';
 }
 
 function otherStorage(start: RefusedStart): string {
   const set = DIRECTORY_SETTINGS.filter((name) => start.config?.[name] !== undefined);
   const names = set.length > 0 ? set : [nameOf('dataDir', start), ...(start.propertiesFile ? ['log.dirs'] : [])];
-  return `Choose another folder with ${names.join(' or ')}, or keep the data in memory with ${nameOf('ephemeral', start)}.`;
+  return `Choose another folder with ${names.join(' or ')}, or ${inMemory(start)}.`;
+}
+
+/** A start refuses the two options together. */
+function inMemory(start: RefusedStart): string {
+  const instead = start.dataDir === undefined ? '' : ` in place of ${nameOf('dataDir', start)}`;
+  return `keep the data in memory with ${nameOf('ephemeral', start)}${instead}`;
 }
 
 function permissionAdvice({ permission = '', resource }: Refusal, start: RefusedStart): string {
@@ -113,16 +124,15 @@ function permissionAdvice({ permission = '', resource }: Refusal, start: Refused
   const what = permission.startsWith('FileSystem') && resource ? `access to ${resource}` : 'this';
   // Some releases of Node.js refuse fsync and links whatever the flags allow, and then name no permission.
   const mayBeData = start.ephemeral !== true && (flag === undefined || permission.startsWith('FileSystem'));
-  const inMemory = mayBeData ? `, or keep the data in memory with ${nameOf('ephemeral', start)}` : '';
-  return `Node's permission model has refused ${what}. ${lift}${inMemory}.`;
+  const alternative = mayBeData ? `, or ${inMemory(start)}` : '';
+  return `Node's permission model has refused ${what}. ${lift}${alternative}.`;
 }
 
 function socketAdvice({ code, syscall }: Refusal, start: RefusedStart): string {
-  if (code === 'EADDRINUSE')
-    return 'Stop the program that has the port, or choose another port. Port 0 picks a free one.';
+  if (code === 'EADDRINUSE') return 'To run beside that program, choose another port. Port 0 picks a free one.';
   if (code === 'EADDRNOTAVAIL' || syscall === 'getaddrinfo') {
     const local = start.syntax === 'flags' ? '--host 127.0.0.1' : "host: '127.0.0.1'";
-    return `A single node can also run with ${local}, if the loopback interface is up.`;
+    return `A single node or a local cluster can also run with ${local}, if the loopback interface is up.`;
   }
   const sandbox = 'If a sandbox or a firewall is in use, it must allow listening and connecting on this machine.';
   if (code === 'EACCES' && syscall === 'listen') return `Choose another port, above 1023. ${sandbox}`;
@@ -132,7 +142,7 @@ function socketAdvice({ code, syscall }: Refusal, start: RefusedStart): string {
 
 function spawnAdvice({ code }: Refusal): string {
   return code === 'EAGAIN' || code === 'ENOMEM'
-    ? 'The system refused a new process. Free some memory, or raise the limit on processes with "ulimit -u", or "--pids-limit" in Docker.'
+    ? `The system refused a new process. ${PROCESS_LIMIT_ADVICE}`
     : 'The system refused a new process. Let this user, and any sandbox, start child processes.';
 }
 

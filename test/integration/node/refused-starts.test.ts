@@ -56,6 +56,13 @@ test.each([
   ["a cluster's sync", NO_SYNC, CLUSTER, FLAGS],
   ["a member's sync", `if (process.send) ${NO_SYNC}`, CLUSTER, /did not start: .*--data-dir.*--ephemeral/],
   ["a detached broker's sync", `if (process.send) ${NO_SYNC}`, ['--detach'], FLAGS],
+  ['a folder that a flag names', NO_FOLDER, ['--data-dir', 'own'], /--ephemeral in place of --data-dir/],
+  [
+    "a member's threads",
+    "if (process.send) process.kill(process.pid, 'SIGABRT')",
+    CLUSTER,
+    process.platform === 'win32' ? /did not start/ : /ulimit -u/,
+  ],
   ['a rename', NO_RENAME, [], FLAGS],
   ['a folder of log.dirs', NO_FOLDER, ['--override', 'log.dirs=logs'], /another folder with log\.dirs/],
   ['the working directory', NO_DIRECTORY, ['--ephemeral'], /Change to another folder/],
@@ -107,6 +114,11 @@ test.each([
   expect(rejection['message']).toMatch(/'dataDir'.*'ephemeral'/);
   expect(rejection['message']).not.toContain('--');
   expect(rejection['head']).toContain(rejection['message']);
+});
+
+test('a cluster of one starts without connecting', async () => {
+  const program = `require(${JSON.stringify(join(bundle, 'index.cjs'))}).Broker.start({ brokers: 1, port: 0, ephemeral: true }).then((cluster) => cluster.stop())`;
+  expect(await refused(NO_CONNECTING, ['--eval', program])).toMatchObject({ exitCode: 0 });
 });
 
 test('Broker.start names the option for an address that this machine lacks', async () => {
