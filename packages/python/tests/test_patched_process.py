@@ -148,3 +148,17 @@ def test_fails(ottla, monkeypatch):
     monkeypatch.undo()
 """
     run("", source).assert_outcomes(passed=1)
+
+
+@pytest.mark.parametrize("module", ["vcr", "httpretty", "unittest.mock"])
+def test_a_patch_that_was_active_during_the_import_does_not_outlast_its_end(pytester, module):
+    manager = PATCHES.get(module, "unittest.mock.patch('socket.socket')")
+    script = pytester.makepyfile(f"""
+        import asyncio, {module}
+        with {manager}:
+            import ottla
+        with ottla.Broker.start() as broker:
+            broker.create_topic("orders")
+            print(broker.topics()[0].name)
+    """)
+    assert pytester.runpython(script).outlines == ["orders"]

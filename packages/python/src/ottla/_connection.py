@@ -1,49 +1,45 @@
-"""Opens HTTP connections that a test's mocks do not see.
+"""Opens the HTTP connections of control calls, past a test's mocks where that is possible."""
 
-Libraries such as vcrpy, HTTPretty and pytest-socket replace names in `http.client` and `socket` during a test. pytest
-imports this module before any test, so it binds the originals.
-"""
-
+import http.client
 import socket
 import ssl
-from http.client import HTTPConnection
-from socket import getaddrinfo
-
-_GREEN_LIBRARIES = ("gevent", "eventlet")
+from types import FunctionType, ModuleType
 
 
-class _Socket(socket.socket):
-    connect = socket.socket.connect
+def _is_own(function: object, module: ModuleType) -> bool:
+    """A mock can copy a function's name and module, but not its code."""
+    return isinstance(function, FunctionType) and function.__globals__ is vars(module)
 
 
-class Connection(HTTPConnection):
-    """It does TLS itself, because HTTPSConnection's constructor looks up its own name, which may be a mock's."""
+def _has_originals() -> bool:
+    connection = http.client.HTTPConnection
+    methods = [getattr(connection, name, None) for name in ("__init__", "request", "getresponse")]
+    return (
+        all(_is_own(method, http.client) for method in methods)
+        and _is_own(socket.getaddrinfo, socket)
+        and _is_own(getattr(socket.socket, "__init__", None), socket)
+        and "connect" not in vars(socket.socket)
+        and _is_own(ssl.SSLContext.wrap_socket, ssl)
+    )
 
-    request = HTTPConnection.request
-    getresponse = HTTPConnection.getresponse
 
-    def open(self, tls: ssl.SSLContext | None, timeout: float) -> None:
-        self.sock = _connect(self.host, self.port, timeout)
-        self.sock.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
-        if tls is not None:
-            self.sock = tls.wrap_socket(self.sock, server_hostname=self.host)
+# A mock that is active during this import must not be bound, because it would outlast its test.
+_HAS_ORIGINALS = _has_originals()
+if _HAS_ORIGINALS:
+    from ._unmocked_connection import UnmockedConnection
 
 
-def _connect(host: str, port: int, timeout: float) -> socket.socket:
+def new_connection(address: str, tls: ssl.SSLContext | None, timeout: float) -> http.client.HTTPConnection:
     # The original socket would block all green threads, including the application that the call waits for.
-    if getattr(socket.socket, "__module__", "").partition(".")[0] in _GREEN_LIBRARIES:
-        return socket.create_connection((host, port), timeout)
+    is_green = str(getattr(socket.socket, "__module__", "")).partition(".")[0] in ("gevent", "eventlet")
+    # A mock of TLS would send the login unencrypted on the original socket.
+    has_real_tls = tls is None or _is_own(getattr(type(tls), "wrap_socket", None), ssl)
 
-    failure = OSError(f"{host} has no address")
-    for family, kind, protocol, _, address in getaddrinfo(host, port, type=socket.SOCK_STREAM):
-        connection = None
-        try:
-            connection = _Socket(family, kind, protocol)
-            connection.settimeout(timeout)
-            connection.connect(address)
-            return connection
-        except OSError as error:
-            failure = error
-            if connection is not None:
-                connection.close()
-    raise failure
+    connection: http.client.HTTPConnection
+    if _HAS_ORIGINALS and has_real_tls and not is_green:
+        connection = UnmockedConnection(address, tls, timeout)
+    elif tls is None:
+        connection = http.client.HTTPConnection(address, timeout=timeout)
+    else:
+        connection = http.client.HTTPSConnection(address, timeout=timeout, context=tls)
+    return connection

@@ -12,7 +12,7 @@ import warnings
 from typing import Any, TypeVar, cast
 from urllib.parse import quote, urlencode, urlsplit
 
-from ._connection import Connection
+from ._connection import new_connection
 from ._conversions import camel_case, decode, to_json, without_none
 from ._errors import OttlaError, with_log
 from ._event_loop import close_on_cancel
@@ -77,8 +77,8 @@ class ControlPort:
         raise OttlaError(parsed["code"], parsed["message"], parsed.get("kafkaError"))
 
     def _exchange(self, method: str, path: str, body: bytes | None, timeout: float) -> tuple[int, bytes]:
-        with contextlib.closing(Connection(self._address)) as connection:
-            connection.open(self._tls, timeout)
+        with contextlib.closing(new_connection(self._address, self._tls, timeout)) as connection:
+            connection.connect()
             close_on_cancel(connection.sock)
             # The broker refuses a body above its limit without reading it. Its response then explains the failure.
             with contextlib.suppress(ConnectionError):
