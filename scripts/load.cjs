@@ -22,8 +22,13 @@ function movedError(cause) {
   return Object.assign(new Error(message, cause && { cause }), { code: 'OTTLA_START_FAILED' });
 }
 
-// A bundle that is an ES module may lack `require` too.
+// A bundle that is an ES module may lack `__dirname` or `require`.
 if (typeof __dirname === 'undefined') throw movedError();
+try {
+  require('node:buffer');
+} catch (error) {
+  throw movedError(error);
+}
 
 const { Buffer } = require('node:buffer');
 const fs = process.getBuiltinModule('node:fs');
