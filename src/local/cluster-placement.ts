@@ -1,5 +1,5 @@
 /** Opens a cluster's directory and chooses its ports. */
-import { systemRandom } from '../base/system.ts';
+import { nextIteration, systemRandom } from '../base/system.ts';
 import { FreePorts } from '../net/free-ports.ts';
 import { brokerPorts, ClusterDirectory, type ClusterDirectoryOptions } from './cluster-layout.ts';
 
@@ -37,7 +37,7 @@ export async function placeCluster(
     await freePorts.retake(stored, [...wanted, ...wantedByRegistry, ...stored]);
     const ports = port === 'free' ? await take(brokers, stored) : wanted;
     const registryPorts = registryPort === 0 ? await take(brokers, stored) : wantedByRegistry;
-    if (brokers > 1) await freePorts.assertReachable();
+    if (brokers > 1) await freePorts.assertReachable(nextIteration);
     return { directory, freePorts, ports, registryPorts };
   } catch (error) {
     directory?.close();

@@ -1,7 +1,6 @@
 /** Finds unused ports, for callers that must know a port before they bind it. */
 import { type AddressInfo, connect, createServer, type Server } from 'node:net';
 import type { Random } from '../base/random.ts';
-import { nextIteration } from '../base/system.ts';
 
 /**
  * The ports are chosen below the ephemeral range, which starts at 32768 on Linux and at 49152 elsewhere. An ephemeral
@@ -66,7 +65,7 @@ export class FreePorts {
   }
 
   /** Rejects if a sandbox lets this process listen but not connect. A cluster's brokers would then wait for each other. */
-  assertReachable(): Promise<void> {
+  assertReachable(nextIteration: (action: () => void) => void): Promise<void> {
     const [guard] = this.#guards;
     if (guard === undefined) return Promise.resolve();
     return new Promise((resolve, reject) => {
