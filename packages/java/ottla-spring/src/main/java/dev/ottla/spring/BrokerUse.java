@@ -51,7 +51,10 @@ final class BrokerUse {
     }
   }
 
-  /** KafkaAdmin only logs a topic that it cannot create, and the tests then fail for no visible reason. A null cursor means now. */
+  /**
+   * KafkaAdmin only logs a topic that it cannot create, and the tests then fail for no visible reason. A null cursor
+   * means now.
+   */
   private String rejectionsBefore(String cursor) {
     try {
       EventQuery rejections = new EventQuery().kind("request-rejected", "access-denied", "login-denied");
