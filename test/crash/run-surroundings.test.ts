@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { ottlaMainPath } from '../support/clusters/brokers.ts';
 import { newCertificates } from '../support/clusters/secured.ts';
-import { freePort, run, temporaryFolder } from '../support/processes.ts';
+import { freePort, repositoryPath, run, temporaryFolder } from '../support/processes.ts';
 
 const node = process.execPath;
 const hasScript = spawnSync('script', ['--version']).status === 0;
@@ -84,4 +84,18 @@ test("names the flag that restores the file's listeners, and blames none of thei
 
   const restored = await ottla('--override', `listeners=${listeners}`, ...command);
   expect(restored).toMatchObject({ exitCode: 0, stderr: expect.not.stringContaining('--override') });
+});
+
+test('the line about shortcuts ends the report, also after a problem of another test', async () => {
+  const script = `const { Kafka } = require(${JSON.stringify(join(repositoryPath, 'node_modules/kafkajs'))});
+    const kafka = new Kafka({ brokers: process.env.KAFKA_BROKERS.split(','), logLevel: 0 });
+    (async () => {
+      const producer = kafka.producer();
+      await producer.connect();
+      await producer.send({ topic: 'keyed', messages: [{ value: 'no key' }] }).catch(() => {});
+      await kafka.consumer({ groupId: 'g' }).subscribe({ topic: 'missing' });
+      process.exit(1);
+    })();`;
+  const { stderr } = await project()('--topic', 'keyed:1:1:cleanup.policy=compact', '--', node, '-e', script);
+  expect(stderr).toMatch(/record-rejected.*Topic "missing" was auto-created[^\n]*OTTLA_SHORTCUTS=minimal\.\n/s);
 });

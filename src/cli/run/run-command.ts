@@ -124,8 +124,7 @@ async function reportInjectedErrors({ links }: Managed): Promise<void> {
 }
 
 async function reportFindings(backend: Backend, reported: readonly string[]): Promise<void> {
-  // `relevant` adds the guess about a shortcut, which would distract from a problem that is already listed.
-  const explain: Explainer['explain'] = (_, signal) => backend('explain', { relevant: reported.length === 0 }, signal);
+  const explain: Explainer['explain'] = (_, signal) => backend('explain', { relevant: true }, signal);
   const omitted = [...reported, 'injected-error', 'initial-rebalance-delay'];
   const lines = await findingLines({ timer: systemTimer, explain }, omitted);
   if (lines.length > 0)

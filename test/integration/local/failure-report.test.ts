@@ -91,7 +91,7 @@ test('the groups of tests that passed without committing share one line in every
   await expect.poll(async () => (await kafka.explain()).endedGroups).toHaveLength(12);
 
   const { text, findings } = await kafka.explain({ relevant: true });
-  expect(text).toMatch(/^Note: The consumers of 12 groups have left.*not-committing\.$/);
+  expect(text).toMatch(/^Note: The consumers of 12 groups have left.*without committing them\.$/);
   expect(findings).toHaveLength(24);
   expect(JSON.stringify(findings)).not.toMatch(/poll/);
   expect(await findingLines({ timer: systemTimer, explain: () => kafka.explain() }, [])).toEqual([text]);

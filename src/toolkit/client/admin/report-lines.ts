@@ -1,14 +1,13 @@
-/** Selects what the report of a failure shows. Among many tests, most notes are about those that passed. */
+/** Selects what the report of a failure shows. It leaves out repetition, but never a cause. */
 import { groupedBy } from '../../../base/grouped-by.ts';
 import { abbreviatedList, counted, quoted } from '../../../base/phrases.ts';
 import type { Wording } from '../../../base/suggestion.ts';
-import type { Explanation, Finding, FindingCause } from '../../public/explain.ts';
-import { lineOf, withoutCommand } from './finding-text.ts';
+import type { Explanation, Finding } from '../../public/explain.ts';
+import { endedGroupsLine, isSpecific, kindsOf, quotedOf } from './ended-groups.ts';
+import { lineOf } from './finding-text.ts';
 
 const NOTE_LINES_MAX = 20;
 const SEPARATE_ENDED_GROUPS_MAX = 3;
-/** Tests that pass leave these notes too, so any other note of the same group says more. */
-const COMMON_CAUSES: readonly FindingCause[] = ['not-committing', 'no-members', 'unknown', 'caught-up'];
 
 /**
  * Leaves out the groups that have committed everything, if there are more than three findings. Such a group may explain
@@ -33,10 +32,9 @@ export function reportLinesOf(reported: Reported): Wording[] {
   const notes = oneForEachGroup(allNotes);
 
   const fits = notes.length + shared.length <= NOTE_LINES_MAX;
-  const shown = fits ? notes : notes.slice(0, NOTE_LINES_MAX - shared.length - 1);
+  const shown = fits ? notes : eachCauseFirst(notes).slice(0, NOTE_LINES_MAX - shared.length - 1);
   const omission = fits ? [] : [`This leaves out ${counted(allNotes.length - shown.length, 'note')}.`];
-  const mayBeShortcut = problems.length === 0 && emptyAutoCreatedTopics.length > 0;
-  const shortcut = mayBeShortcut ? [shortcutLine(emptyAutoCreatedTopics)] : [];
+  const shortcut = emptyAutoCreatedTopics.length > 0 ? [shortcutLine(emptyAutoCreatedTopics)] : [];
   return [...[...findings.filter(isInjected), ...problems, ...shown].map(lineOf), ...shared, ...omission, ...shortcut];
 }
 
@@ -50,8 +48,9 @@ export function foldedGroupsOf({ findings: all, endedGroups = [] }: Reported): s
   if (endedGroups.length <= SEPARATE_ENDED_GROUPS_MAX) return [];
   const findings = relevantFindings(all);
   const { groups, kinds } = sharedFindings({ findings, endedGroups });
-  const rare = kinds.filter((alike) => isRare(alike, groups.size)).flat();
-  const described = new Set([...findings.filter(({ group }) => !groups.has(group)), ...rare].map(({ group }) => group));
+  const separate = findings.filter(({ group }) => !groups.has(group));
+  const shared = kinds.flatMap((alike) => quotedOf(alike, groups.size));
+  const described = new Set([...separate, ...shared].map(({ group }) => group));
   return endedGroups.filter((group) => !described.has(group));
 }
 
@@ -62,47 +61,31 @@ function sharedFindings({ findings, endedGroups }: Reported): { groups: Set<Find
   const ofQuiet = findings.filter((each) => !isInjected(each) && quietGroups.has(each.group));
   const groups = new Set(ofQuiet.map(({ group }) => group));
   if (groups.size <= SEPARATE_ENDED_GROUPS_MAX) return { groups: new Set(), kinds: [] };
-
-  const problems = ofQuiet.filter(({ problem }) => problem);
-  // A problem replaces a common note of its group, but not a specific one.
-  const chosen = oneForEachGroup([...problems, ...ofQuiet]);
-  return { groups, kinds: [...groupedBy([...new Set([...chosen, ...problems])], predicateOf).values()] };
+  return { groups, kinds: kindsOf(ofQuiet) };
 }
 
 function isInjected({ cause }: Finding): boolean {
   return cause === 'injected-error' || cause === 'initial-rebalance-delay';
 }
 
+/** A specific note says more than any other of its group. */
 function oneForEachGroup(notes: readonly Finding[]): Finding[] {
-  const rank = ({ cause }: Finding): number => Number(COMMON_CAUSES.includes(cause));
-  const sorted = notes.toSorted((a, b) => rank(a) - rank(b));
-  return [...groupedBy(sorted, (note) => note.group ?? note).values()].map(([first]) => first!);
+  const sorted = notes.toSorted((a, b) => Number(isSpecific(b)) - Number(isSpecific(a)));
+  const firsts = new Set([...groupedBy(sorted, (note) => note.group ?? note).values()].map(([first]) => first!));
+  // A group's second note is the only mention of its cause, unless another group has that too.
+  const causes = new Set([...firsts].map(({ cause }) => cause));
+  const missing = groupedBy(
+    sorted.filter((note) => isSpecific(note) && !causes.has(note.cause)),
+    ({ cause }) => cause,
+  );
+  for (const [first] of missing.values()) firsts.add(first!);
+  return sorted.filter((note) => firsts.has(note));
 }
 
-/** Findings are alike if the same can be said of their groups. */
-function predicateOf({ cause, problem, offset }: Finding): string {
-  const hasStopped = cause === 'no-members' && offset !== undefined;
-  if (problem) return hasStopped ? 'stopped at a record' : 'have records to read';
-  return hasStopped ? 'stopped at a record, perhaps on purpose' : `have the note ${cause}`;
-}
-
-/** Most tests pass, so a finding that few groups have probably belongs to a failure. */
-function isRare({ length }: readonly Finding[], groupCount: number): boolean {
-  return length <= SEPARATE_ENDED_GROUPS_MAX && length < groupCount / 2;
-}
-
-function endedGroupsLine(groupCount: number, kinds: readonly Finding[][]): string {
-  const sentences = kinds
-    .toSorted((a, b) => a.length - b.length)
-    .flatMap((alike) => {
-      if (!isRare(alike, groupCount))
-        return `Groups ${abbreviatedList(alike.map(({ group }) => quoted(group!)))} ${predicateOf(alike[0]!)}.`;
-      const remedies = alike
-        .filter(({ cause }) => !COMMON_CAUSES.includes(cause))
-        .map((each) => withoutCommand(each).remedy);
-      return [...alike.map(({ message }) => message), ...new Set(remedies.filter(Boolean))];
-    });
-  return `Note: The consumers of ${groupCount} groups have left, perhaps with tests that passed. ${sentences.join(' ')}`;
+/** Moves each cause's first note to the front, so that the limit drops repeats before it drops a cause. */
+function eachCauseFirst(notes: readonly Finding[]): Finding[] {
+  const firsts = [...groupedBy(notes, ({ cause }) => cause).values()].map(([first]) => first!);
+  return [...new Set([...firsts, ...notes])];
 }
 
 function shortcutLine(topics: readonly string[]): string {

@@ -38,7 +38,7 @@ test('more than three groups that have left share a line, unless they have anoth
   expect(report([...notes, note('crm', 'started-at-latest'), note('open')], [...names('g', 4), 'crm'])).toEqual([
     'Note: open not-committing.',
     expect.stringMatching(
-      /^Note: .* 5 groups .* crm started-at-latest\. Groups "g0", "g1", "g2" and 1 more .*not-committing/,
+      /^Note: .* 5 groups .* crm started-at-latest\. Groups "g0", "g1", "g2" and 1 more fetched records without committing/,
     ),
   ]);
 });
@@ -70,12 +70,12 @@ test('finished readers share a line, which quotes the findings that differ', () 
   expect(foldedGroupsOf({ findings: [...finished, done], endedGroups: ['g0', 'g1', 'done'] })).toEqual([]);
 });
 
-test('the shortcut ends a report that shows no problem', () => {
+test('the shortcut ends a report, whatever problems it shows', () => {
   const last = (findings, endedGroups) =>
     render(reportLinesOf({ findings, endedGroups, emptyAutoCreatedTopics: ['a', 'b'] }).at(-1));
   const findings = names('g', 4).map(problem);
   expect(last(findings, names('g', 4))).toMatch(/"a".*"b".* may .*OTTLA_SHORTCUTS=minimal/);
-  expect(last(findings, [])).toBe('Problem: g3 no-members.');
+  expect(last(findings, [])).toMatch(/OTTLA_SHORTCUTS=minimal/);
 });
 
 test('a few failures of one kind keep their details and their remedy', () => {
@@ -88,4 +88,47 @@ test('a few failures of one kind keep their details and their remedy', () => {
     'f0 started-at-latest. f1 started-at-latest. Start earlier. Groups "g0"',
   );
   expect(foldedGroupsOf({ findings, endedGroups })).toEqual(names('g', 3));
+});
+
+const late = (group, remedy = 'Start earlier.') => ({ ...note(group, 'started-at-latest'), remedy });
+
+test('a cause that every ended group has is quoted once, with its remedy', () => {
+  const [findings, endedGroups] = [names('t', 5).map((each) => late(each)), names('t', 5)];
+  expect(report(findings, endedGroups)).toEqual([
+    'Note: The consumers of 5 groups have left. t0 started-at-latest. Start earlier. The same cause applies to groups "t1", "t2", "t3" and 1 more.',
+  ]);
+  expect(foldedGroupsOf({ findings, endedGroups })).toEqual(endedGroups.slice(1));
+});
+
+test('of many alike, the finding with the rarest remedy is quoted, and its group stays unfolded', () => {
+  const endedGroups = names('t', 15);
+  const findings = endedGroups.map((each) => (each === 't9' ? late(each) : late(each, 'Going back repeats records.')));
+  expect(report(findings, endedGroups)[0]).toMatch(
+    /left\. t9 started-at-latest\. Start earlier\. The same .* 11 more\.$/,
+  );
+  expect(foldedGroupsOf({ findings, endedGroups })).toEqual(endedGroups.filter((each) => each !== 't9'));
+});
+
+test('each specific cause of the ended groups is quoted, and so is a stop at a record', () => {
+  const endedGroups = names('t', 4);
+  const findings = endedGroups.flatMap((each) => [
+    late(each),
+    note(each, 'empty-topic'),
+    { ...note(each, 'no-members'), offset: 3 },
+  ]);
+  expect(report(findings, endedGroups)[0].match(/t\d [\w-]+/g)).toEqual([
+    't0 started-at-latest',
+    't0 empty-topic',
+    't0 no-members',
+  ]);
+});
+
+test.each(['not-committing', 'no-members', 'unknown', 'caught-up'])('the common note %s is put into words', (cause) => {
+  const findings = names('t', 4).map((each) => note(each, cause));
+  expect(report(findings, names('t', 4))).toEqual([expect.stringMatching(/1 more [a-z]+( [a-z]+){2,}\.$/)]);
+});
+
+test('neither the limit nor a first note of its group drops a cause', () => {
+  const findings = [...names('n', 30).map((each) => late(each)), note('n29', 'idle-members')];
+  expect(report(findings)).toContain('Note: n29 idle-members.');
 });
