@@ -3,7 +3,7 @@
  * same ID and host on that partition at the time.
  */
 import type { Read } from '../../../apis/evidence/fetch-notes.ts';
-import type { Claim } from '../../../apis/evidence/group-notes.ts';
+import type { Claim, MemberNote } from '../../../apis/evidence/group-notes.ts';
 import { groupedBy } from '../../../base/grouped-by.ts';
 import type { GroupMember } from '../../public/groups.ts';
 import { type Evidence, highest, openUntilMs } from './evidence.ts';
@@ -30,11 +30,13 @@ export function attribute(
   {
     group,
     name,
+    topic,
     holder,
     members,
   }: {
     readonly group: string;
     readonly name: string;
+    readonly topic: string;
     readonly holder: GroupMember | undefined;
     readonly members: ReadonlyMap<string, GroupMember>;
   },
@@ -59,10 +61,12 @@ export function attribute(
         ({ firstMs, lastMs, fates }) =>
           firstMs <= read.lastMs && read.firstMs <= Math.max(lastMs, highest(fates, openUntilMs)),
       );
+      // The holders show whose read it is only while its connection is open.
+      const owners = isOpen || matches.length > 0 ? matches : formerHolders(evidence, read, topic);
       const isOwn =
-        matches.some((claim) => claim.group === group) ||
+        owners.some((owner) => owner.group === group) ||
         (isOpen && holder !== undefined && identity(holder) === client);
-      const isOthers = matches.some((claim) => claim.group !== group) || (isOpen && rivals.has(client));
+      const isOthers = owners.some((owner) => owner.group !== group) || (isOpen && rivals.has(client));
       if (isOwn || !isOthers) possibleReads.push(read);
       if (isOwn && isOthers) sharedMs = Math.max(sharedMs, read.lastMs);
       else if (isOwn) reads.push(read);
@@ -83,4 +87,24 @@ export function attribute(
     possibleReads,
     isAmbiguous,
   };
+}
+
+const WITHOUT_LOOKUPS = new WeakMap<Evidence['members'], ReadonlyMap<string, readonly MemberNote[]>>();
+
+/** Returns the members that held the topic during a read, among those of the client that never looked up an offset. */
+function formerHolders({ members, claimsByGroup }: Evidence, read: Read, topic: string): MemberNote[] {
+  if (!WITHOUT_LOOKUPS.has(members)) {
+    const notes = [...members].flatMap(([group, all]) =>
+      claimsByGroup.get(group)?.some(({ foundMs }) => foundMs > 0) ? [] : all,
+    );
+    const holders = notes.filter(({ heldTopics }) => heldTopics.length > 0);
+    WITHOUT_LOOKUPS.set(
+      members,
+      groupedBy(holders, ({ client }) => identity(client)),
+    );
+  }
+  return (WITHOUT_LOOKUPS.get(members)!.get(identity(read.client)) ?? []).filter(
+    ({ firstMs, lastMs, fate, heldTopics }) =>
+      firstMs <= read.lastMs && read.firstMs <= Math.max(lastMs, openUntilMs(fate)) && heldTopics.includes(topic),
+  );
 }

@@ -21,6 +21,7 @@ import { hasMoved } from './later-successes.ts';
 import { electableBrokers } from './leaderless-topics.ts';
 import { findMissingOffsets, findMissingPartitions } from './missing-positions.ts';
 import { standingRecords } from './standing-records.ts';
+import { largestLagFirst } from './topic-scope.ts';
 import { withheldRecords } from './withheld-records.ts';
 
 /** Members that were last seen this long before the newest one joined belong to an earlier run of the application. */
@@ -78,6 +79,7 @@ export async function caseOf(inquiry: Inquiry, id: string, events: readonly Kafk
       const attribution = attribute(evidence, {
         group: id,
         name,
+        topic: each.topic,
         holder: group?.type === 'share' ? undefined : holder,
         members,
       });
@@ -107,7 +109,7 @@ export async function caseOf(inquiry: Inquiry, id: string, events: readonly Kafk
     [...evidence.members.keys()].filter((other) => other !== id && mayDescribe('GROUP', other));
   const stored = topicsByName.get(GROUP_METADATA_TOPIC)?.partitions.get(owner.cluster.home.groups.partitionFor(id));
   const own = new Set(read);
-  const unread = (lag?.partitions ?? [])
+  const unread = largestLagFirst(lag?.partitions ?? [])
     .filter((each) => !own.has(each) && topics.has(each.topic) && (each.endOffset ?? 0) > startOf(each))
     .map(({ topic, partition }) => ({ topic, partition }));
   const subject: GroupCase = {

@@ -64,6 +64,8 @@ export interface Absence {
   readonly mayBeJob: boolean;
   /** The last member left a classic group before its first assignment, as during the initial rebalance delay. */
   readonly gaveUp: boolean;
+  /** Another start of the consumer may be at the end, so it would not read the backlog. */
+  readonly maySkipAgain: boolean;
   readonly departure: KafkaEvent | undefined;
   /** The partition in which the last consumer stopped before a record that it had received. */
   readonly stop: PartitionCase | undefined;
@@ -95,7 +97,14 @@ export function* noMembers(subject: GroupCase, earlier: readonly Finding[]): Ite
   const gaveUp = group.type === 'classic' && leaver?.assignedMs === 0 && !partitions.some(({ lastRead }) => lastRead);
   const mayBeIntended = mayBeJob || subject.isSuperseded || isStarting(subject);
   const problem = waiting.length > 0 && !mayBeIntended && !partitions.some(({ isAmbiguous }) => isAmbiguous);
-  yield { problem, backlog, mayBeJob, gaveUp, departure, stop, missesSchema, codec };
+  const maySkipAgain = group.type !== 'share' && waiting.some((each) => ignoresOffsets(subject, each));
+  yield { problem, backlog, mayBeJob, gaveUp, maySkipAgain, departure, stop, missesSchema, codec };
+}
+
+/** By default, @platformatic/kafka starts at the end without looking up the group's offset. */
+function ignoresOffsets({ lastRun }: GroupCase, { topic, claims, possibleReads }: PartitionCase): boolean {
+  const hasFetched = possibleReads.length > 0 && lastRun.some(({ heldTopics }) => heldTopics.includes(topic));
+  return hasFetched && claims.every(({ foundMs }) => foundMs === 0);
 }
 
 /** A consumer that crashes at a record leaves no other trace, until it has been restarted several times. */

@@ -8,7 +8,8 @@ import type { GroupCase, PartitionCase } from './group-case.ts';
 import type { Repeat } from './reading-causes.ts';
 import { codecClause, codecRemedy, schemaClause } from './reading-wording.ts';
 import type { RebalanceRepeat } from './rebalance-repeats.ts';
-import { duration, paragraph, place, sentence, unreadClause, withSeek } from './wording.ts';
+import { largestLagFirst } from './topic-scope.ts';
+import { duration, paragraph, place, sentence, settingFor, unreadClause, withSeek } from './wording.ts';
 
 const PARTITIONS_MAX = 3;
 const START =
@@ -54,7 +55,7 @@ function joinRemedy(lookup: MissingGroup['lookup']): string {
 
 export function noMembers(
   subject: GroupCase,
-  { problem, backlog, mayBeJob, gaveUp, departure, stop, missesSchema, codec }: Absence,
+  { problem, backlog, mayBeJob, gaveUp, maySkipAgain, departure, stop, missesSchema, codec }: Absence,
 ): Finding {
   const { title, nowMs } = subject;
   const hasRun = departure !== undefined || subject.partitions.some(({ lastRead }) => lastRead);
@@ -76,6 +77,8 @@ export function noMembers(
       stop && !mayBeJob && 'It may have failed at that record or a later one, so read its log.',
       codec && codecRemedy(subject, codec),
       gaveUp && 'It left before it was assigned any partition, so let it poll longer.',
+      maySkipAgain &&
+        `Its consumer did not look up the group's offsets, so it may start at the end and skip these records. ${settingFor(subject, 'earliest')}`,
       !mayBeJob && !gaveUp && (hasRun ? RESTART : START),
     ),
     ...(stop && place(stop, stop.nextOffset)),
@@ -185,6 +188,7 @@ function isShared({ group, members, partitions }: GroupCase): boolean {
 function unknown(subject: GroupCase): Finding {
   const { title, partitions, progressMs, hasHiddenTopics } = subject;
   const behind = partitions.filter(({ lag }) => lag);
+  const unlistedCount = behind.length - PARTITIONS_MAX;
   const isAmbiguous = behind.some((each) => each.isAmbiguous);
   const batching = behind.find(({ lastRead }) => lastRead?.isWaiting && lastRead.minBytes > 1)?.lastRead;
   let remedy = "It may simply be working. Ask again in a few seconds, and read the consumer's log.";
@@ -195,7 +199,8 @@ function unknown(subject: GroupCase): Finding {
   const message = sentence(
     `${title} shows no known cause: ${readersClause(subject)}`,
     partitions.length === 0 && !hasHiddenTopics && 'it names no topics',
-    ...behind.slice(0, PARTITIONS_MAX).map(lagClause),
+    ...largestLagFirst(behind).slice(0, PARTITIONS_MAX).map(lagClause),
+    unlistedCount > 0 && `${counted(unlistedCount, 'more partition')} ${unlistedCount === 1 ? 'has' : 'have'} lag`,
     progressMs > 0 && `it last committed ${sinceCommit(subject)} ago`,
     batching && `its fetches wait up to ${batching.waitMs} ms for ${batching.minBytes} bytes (fetch.min.bytes)`,
     isAmbiguous && 'its fetches cannot be told from those of another reader with the same client ID',

@@ -16,7 +16,7 @@ import * as memberText from './member-wording.ts';
 import * as reading from './reading-causes.ts';
 import * as readingText from './reading-wording.ts';
 import { rebalanceRepeats } from './rebalance-repeats.ts';
-import { eachTopicFirst } from './topic-scope.ts';
+import { eachTopicFirst, largestLagFirst } from './topic-scope.ts';
 import { paragraph } from './wording.ts';
 
 const NAMED_PARTITIONS_MAX = 5;
@@ -80,7 +80,7 @@ export function groupFindings(subject: GroupCase): Finding[] {
     const isMerged = 'inner' in each;
     const found = (isMerged ? each.inner : each)(subject, earlier);
     earlier.push(...found);
-    findings.push(...(isMerged ? merged(found) : found));
+    findings.push(...(isMerged ? merged(subject, found) : found));
   }
   return findings.map((each) => ({ ...each, group: subject.id }));
 }
@@ -128,16 +128,18 @@ function perPartition(inner: Row): MergedRow {
 }
 
 /** Reports each cause once. The finding describes one partition, with a problem if there is one, and names the others. */
-function merged(findings: readonly Finding[]): Finding[] {
+function merged(subject: GroupCase, findings: readonly Finding[]): Finding[] {
   const sorted = findings.toSorted((a, b) => Number(b.problem) - Number(a.problem));
   return [...groupedBy(sorted, ({ cause }) => cause).values()].map(eachTopicFirst).map(([first, ...others]) => ({
     ...first!,
-    message: paragraph(first!.message, others.length > 0 && otherPartitions(others)),
+    message: paragraph(first!.message, others.length > 0 && otherPartitions(subject, others)),
   }));
 }
 
-function otherPartitions(others: readonly Finding[]): string {
-  const places = others
+function otherPartitions({ partitions }: GroupCase, others: readonly Finding[]): string {
+  const lags = new Map(partitions.map(({ name, lag }) => [name, lag]));
+  const withLag = others.map((each) => ({ ...each, lag: lags.get(`${each.topic}-${each.partition}`) ?? null }));
+  const places = eachTopicFirst(largestLagFirst(withLag))
     .slice(0, NAMED_PARTITIONS_MAX)
     .map(({ topic, partition, offset }) =>
       paragraph(`${topic}-${partition}`, offset !== undefined && `at offset ${offset}`),

@@ -15,3 +15,8 @@ export function eachTopicFirst<Item extends { readonly topic?: string | undefine
   for (const item of items) if (!firsts.has(item.topic)) firsts.set(item.topic, item);
   return [...new Set([...firsts.values(), ...items])];
 }
+
+/** Orders partitions for a list that names only the first few. */
+export function largestLagFirst<Item extends Pick<PartitionCase, 'lag'>>(items: readonly Item[]): Item[] {
+  return items.toSorted((a, b) => (b.lag ?? 0) - (a.lag ?? 0));
+}
