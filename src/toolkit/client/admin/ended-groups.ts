@@ -49,8 +49,9 @@ export function quotedOf(alike: readonly Finding[], groupCount: number): readonl
 }
 
 export function endedGroupsLine(groupCount: number, kinds: readonly Finding[][]): string {
+  const isCommon = ([first]: readonly Finding[]): number => Number(!isSpecific(first!) && !hasStopped(first!));
   const sentences = kinds
-    .toSorted((a, b) => a.length - b.length)
+    .toSorted((a, b) => isCommon(a) - isCommon(b) || a.length - b.length)
     .flatMap((alike) => {
       const shown = quotedOf(alike, groupCount);
       const remedies = new Set(shown.filter(isSpecific).map(remedyOf));

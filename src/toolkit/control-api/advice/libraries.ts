@@ -93,6 +93,14 @@ export function libraryOf({
   return rewindsWholeRequest(produceVersion) ? 'possibly-kafkajs' : 'unnamed';
 }
 
+/**
+ * By default, @platformatic/kafka starts at the end without looking up its group's offsets, and it reports its name on only
+ * one connection. With any other known library, a missing lookup means that the application has chosen an offset itself.
+ */
+export function mayIgnoreOffsets(library: Library): boolean {
+  return ['platformatic', 'possibly-kafkajs', 'unnamed', 'other'].includes(library);
+}
+
 /** Some libraries report their name on only one of their connections, so this looks at the member and at its fetches. */
 export function consumerLibrary(member: MemberNote | undefined, read: Read | undefined): Library {
   const client = member?.client.softwareName === 'unknown' ? (read ?? member).client : (member ?? read)?.client;

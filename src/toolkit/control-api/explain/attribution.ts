@@ -6,6 +6,7 @@ import type { Read } from '../../../apis/evidence/fetch-notes.ts';
 import type { Claim, MemberNote } from '../../../apis/evidence/group-notes.ts';
 import { groupedBy } from '../../../base/grouped-by.ts';
 import type { GroupMember } from '../../public/groups.ts';
+import { libraryOf, mayIgnoreOffsets } from '../advice/libraries.ts';
 import { type Evidence, highest, openUntilMs } from './evidence.ts';
 
 export const READS_PER_CLIENT_MAX = 100;
@@ -55,14 +56,15 @@ export function attribute(
   let sharedMs = 0;
   for (const [client, ofClient] of groupedBy(evidence.reads.get(name) ?? [], (read) => identity(read.client))) {
     const claims = claimsByClient.get(client) ?? [];
-    for (const read of ofClient.slice(-READS_PER_CLIENT_MAX)) {
+    const latest = ofClient.slice(-READS_PER_CLIENT_MAX);
+    for (const read of latest) {
       const isOpen = read.fate.closedBy === null;
       const matches = claims.filter(
         ({ firstMs, lastMs, fates }) =>
           firstMs <= read.lastMs && read.firstMs <= Math.max(lastMs, highest(fates, openUntilMs)),
       );
       // The holders show whose read it is only while its connection is open.
-      const owners = isOpen || matches.length > 0 ? matches : formerHolders(evidence, read, topic);
+      const owners = isOpen || matches.length > 0 ? matches : lateStarter(evidence, read, latest, topic);
       const isOwn =
         owners.some((owner) => owner.group === group) ||
         (isOpen && holder !== undefined && identity(holder) === client);
@@ -91,20 +93,31 @@ export function attribute(
 
 const WITHOUT_LOOKUPS = new WeakMap<Evidence['members'], ReadonlyMap<string, readonly MemberNote[]>>();
 
-/** Returns the members that held the topic during a read, among those of the client that never looked up an offset. */
-function formerHolders({ members, claimsByGroup }: Evidence, read: Read, topic: string): MemberNote[] {
+/**
+ * Returns the member that started at the end with this read and never looked up an offset, if no other client can have
+ * done so. `ofClient` has all reads of the partition with the same client ID and host.
+ */
+function lateStarter(evidence: Evidence, read: Read, ofClient: readonly Read[], topic: string): MemberNote[] {
+  if (read.latestMs === 0 || !mayIgnoreOffsets(libraryOf(read.client))) return [];
+  const overlaps = ({ firstMs, lastMs, fate }: MemberNote, each: Read): boolean =>
+    firstMs <= each.lastMs && each.firstMs <= Math.max(lastMs, openUntilMs(fate));
+
+  const candidates = membersWithoutLookups(evidence).get(identity(read.client)) ?? [];
+  const holders = candidates.filter((note) => note.heldTopics.includes(topic) && overlaps(note, read));
+  const [first] = holders;
+  if (first === undefined || holders.some(({ group }) => group !== first.group)) return [];
+  return ofClient.some((each) => each.latestMs === 0 && overlaps(first, each)) ? [] : [first];
+}
+
+function membersWithoutLookups({ members, claimsByGroup }: Evidence): ReadonlyMap<string, readonly MemberNote[]> {
   if (!WITHOUT_LOOKUPS.has(members)) {
-    const notes = [...members].flatMap(([group, all]) =>
-      claimsByGroup.get(group)?.some(({ foundMs }) => foundMs > 0) ? [] : all,
-    );
-    const holders = notes.filter(({ heldTopics }) => heldTopics.length > 0);
+    const hasLookedUp = (group: string): boolean =>
+      claimsByGroup.get(group)?.some(({ foundMs }) => foundMs > 0) === true;
+    const notes = [...members].flatMap(([group, all]) => (hasLookedUp(group) ? [] : all));
     WITHOUT_LOOKUPS.set(
       members,
-      groupedBy(holders, ({ client }) => identity(client)),
+      groupedBy(notes, ({ client }) => identity(client)),
     );
   }
-  return (WITHOUT_LOOKUPS.get(members)!.get(identity(read.client)) ?? []).filter(
-    ({ firstMs, lastMs, fate, heldTopics }) =>
-      firstMs <= read.lastMs && read.firstMs <= Math.max(lastMs, openUntilMs(fate)) && heldTopics.includes(topic),
-  );
+  return WITHOUT_LOOKUPS.get(members)!;
 }

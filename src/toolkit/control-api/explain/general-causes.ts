@@ -4,6 +4,7 @@ import type { Read } from '../../../apis/evidence/fetch-notes.ts';
 import type { MemberNote } from '../../../apis/evidence/group-notes.ts';
 import type { KafkaEvent } from '../../public/events.ts';
 import type { Finding, FindingCause } from '../../public/explain.ts';
+import { mayIgnoreOffsets } from '../advice/libraries.ts';
 import type { OptionalCodec } from '../advice/remedies.ts';
 import { keepsMembersOut } from './broker-causes.ts';
 import { openUntilMs } from './evidence.ts';
@@ -101,10 +102,11 @@ export function* noMembers(subject: GroupCase, earlier: readonly Finding[]): Ite
   yield { problem, backlog, mayBeJob, gaveUp, maySkipAgain, departure, stop, missesSchema, codec };
 }
 
-/** By default, @platformatic/kafka starts at the end without looking up the group's offset. */
-function ignoresOffsets({ lastRun }: GroupCase, { topic, claims, possibleReads }: PartitionCase): boolean {
-  const hasFetched = possibleReads.length > 0 && lastRun.some(({ heldTopics }) => heldTopics.includes(topic));
-  return hasFetched && claims.every(({ foundMs }) => foundMs === 0);
+function ignoresOffsets({ lastRun, library }: GroupCase, { topic, claims, possibleReads }: PartitionCase): boolean {
+  if (!mayIgnoreOffsets(library) || claims.some(({ foundMs }) => foundMs > 0)) return false;
+  // A start at the end of an empty log leaves no trace, except that nothing was delivered.
+  const mayBeAtEnd = possibleReads.some(({ latestMs, deliveredMs }) => latestMs > 0 || deliveredMs === 0);
+  return mayBeAtEnd && lastRun.some(({ heldTopics }) => heldTopics.includes(topic));
 }
 
 /** A consumer that crashes at a record leaves no other trace, until it has been restarted several times. */

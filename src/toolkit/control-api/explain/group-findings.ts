@@ -2,6 +2,7 @@
 
 import { groupedBy } from '../../../base/grouped-by.ts';
 import { counted } from '../../../base/phrases.ts';
+import { listed } from '../../client/admin/phrases.ts';
 import type { Finding } from '../../public/explain.ts';
 import * as broker from './broker-causes.ts';
 import * as brokerText from './broker-wording.ts';
@@ -20,6 +21,7 @@ import { eachTopicFirst, largestLagFirst } from './topic-scope.ts';
 import { paragraph } from './wording.ts';
 
 const NAMED_PARTITIONS_MAX = 5;
+const FAR_BEHIND_FACTOR = 10;
 
 /** A row of the table. It sees the findings of the rows above it, so that a symptom is not reported beside its cause. */
 type Row = (subject: GroupCase, earlier: readonly Finding[]) => Finding[];
@@ -132,8 +134,19 @@ function merged(subject: GroupCase, findings: readonly Finding[]): Finding[] {
   const sorted = findings.toSorted((a, b) => Number(b.problem) - Number(a.problem));
   return [...groupedBy(sorted, ({ cause }) => cause).values()].map(eachTopicFirst).map(([first, ...others]) => ({
     ...first!,
-    message: paragraph(first!.message, others.length > 0 && otherPartitions(subject, others)),
+    message: paragraph(
+      first!.message,
+      others.length > 0 && otherPartitions(subject, others),
+      largestLag(subject, first!),
+    ),
   }));
+}
+
+/** A partition with a small lag must not distract from one that is far behind. */
+function largestLag({ partitions }: GroupCase, { topic, partition }: Finding): string | false {
+  const ownLag = partitions.find((each) => each.topic === topic && each.partition === partition)?.lag ?? 0;
+  const behind = largestLagFirst(partitions).filter(({ lag }) => ownLag > 0 && (lag ?? 0) > FAR_BEHIND_FACTOR * ownLag);
+  return behind.length > 0 && `The lag is much larger in ${listed(behind, ({ name, lag }) => `${name} (${lag})`)}.`;
 }
 
 function otherPartitions({ partitions }: GroupCase, others: readonly Finding[]): string {
