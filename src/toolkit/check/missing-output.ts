@@ -51,10 +51,12 @@ export async function explainMissingOutput(trial: Trial): Promise<Error> {
   const { delivery } = trial.spec;
   const { cases, groups, comparison, byPartition, arrivedCount } = progress;
   if (cases.length === 0) return invalid('--filter excludes every input. It must match those that need an output.');
+
   if (arrivedCount > 0) {
     const silent = byPartition.filter((each) => !each.some(hasArrived)).map(([first]) => partitionName(first!.input));
     return new Inconclusive('stuck', `it is stuck: no input of ${silent.join(', ')} has an output. ${SLOW_HINT}`);
   }
+
   const [unmatched] = comparison.unmatchedNotes();
   if (groups.length === 0 && feeder.redelivers) {
     return new Inconclusive(
@@ -62,6 +64,7 @@ export async function explainMissingOutput(trial: Trial): Promise<Error> {
       `it connected, but no group reads ${listed(delivery.from, quoted)}. Check the topic's name. ${SLOW_HINT}`,
     );
   }
+
   const [row] = trial.rows?.everListed ?? [];
   if (row !== undefined) {
     const source = feeder.redelivers ? '--value' : '--feed-command';
@@ -71,9 +74,11 @@ export async function explainMissingOutput(trial: Trial): Promise<Error> {
     );
   }
   if (unmatched !== undefined) return unmatchedIds(unmatched);
+
   const none = `none of ${counted(cases.length, 'input')} has an output`;
   const [elsewhere] = (await findDiverted(trial, cases)).values();
   if (elsewhere !== undefined) return new Inconclusive('no-output', `${none}. ${divertedText(elsewhere, 'Records')}`);
+
   if (!feeder.redelivers)
     return new Inconclusive(
       'no-output',

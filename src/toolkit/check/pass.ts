@@ -20,6 +20,7 @@ export function passOf(trial: Trial, { usedOutputs, retriedMs }: Course): Pass {
   const { spec, progress, outputs, dependencies, feeder, rows, savedRows } = trial;
   const { delivery } = spec;
   const [gaps, remarks]: [string[], string[]] = [[], []];
+
   if (dependencies.length === 0 && (rows ?? savedRows) !== null) {
     (rows === null ? remarks : gaps).push(
       'The database was not tested: to hold and fail its writes, add --dependency NAME=ADDRESS.',
@@ -27,36 +28,43 @@ export function passOf(trial: Trial, { usedOutputs, retriedMs }: Course): Pass {
   }
   const idle = dependencies.filter(({ traffic }) => traffic.targets.length === 0);
   if (idle.length > 0) gaps.push(`No input caused a request to ${namesOf(idle)}, so that was not tested.`);
+
   for (const topic of delivery.from) {
     if (progress.cases.some(({ input }) => input.topic === topic)) continue;
     gaps.push(`--filter excluded every input of ${quoted(topic)}, so that topic was not checked.`);
   }
+
   const counts = outputs.counts(progress.cases);
   for (const { name, records } of counts.filter((each) => !outputs.names.includes(each.name)))
     (usedOutputs.includes(name) ? gaps : remarks).push(divertedText(name, counted(records, 'record')));
   if (counts.some(({ name, records }) => name === ROWS && records === 0))
     gaps.push(rows?.isJson ? JSON_ROWS : '--ids-command printed the ID of no input.');
+
   const isInBoth = progress.cases.some(
     ({ copies }) => copies.has(ROWS) && outputs.mainTopics.some((name) => copies.has(name)),
   );
   if (isInBoth && !outputs.needsBoth)
     gaps.push('Only some inputs have both a row and a record, so one may hide the loss of the other.');
+
   const duplicates = counts.reduce((sum, each) => sum + each.duplicates, 0);
   if (duplicates > 0) remarks.push(`It wrote ${counted(duplicates, 'duplicate')}.`);
   if (retriedMs < Infinity)
     remarks.push(
       `It was still retrying a failed write after ${Math.floor(retriedMs / 1000)} s, so what it does if it gives up later was not tried.`,
     );
+
   const alternatives = outputs.needsBoth ? delivery.to : outputs.names;
   if (alternatives.filter((name) => !isDeadLetterName(name)).length > 1) {
     remarks.push(
       `A record counted if it reached any one of the ${rows === null ? 'output topics' : 'outputs'}. If it must reach each, check them one by one.`,
     );
   }
+
   if (!feeder.redelivers && savedRows === null && dependencies.length > 0) {
     const savesInputs = dependencies.some(({ traffic }) => traffic.hasInserted && traffic.targets[0]?.kind === 'id');
     (savesInputs ? gaps : remarks).push('To check that every saved row has its record, add --saved-command.');
   }
+
   return { claim: claimOf(trial), gaps, remarks };
 }
 

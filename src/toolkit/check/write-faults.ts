@@ -52,6 +52,7 @@ export async function sustain(trial: Trial, fault: WriteFault, course: Course): 
   const { exitCount } = service;
   const exits = () => service.exitCount - exitCount;
   const hasHit = async () => (await fault.hits()) > 0;
+
   try {
     // A service may exit when its connections are dropped, so that only its next process sends a request.
     const restartMs = course.coversRestart ? trial.startupMs : 0;
@@ -60,13 +61,16 @@ export async function sustain(trial: Trial, fault: WriteFault, course: Course): 
       // A write may have been held since the last poll.
       if ((await fault.hits()) === 0) return { isMet: false, description: 'The service wrote nothing.' };
     }
+
     const startMs = trial.nowMs;
     const elapsedMs = () => trial.nowMs - startMs;
     const isInFirstRestart = () =>
       exits() > 0 && exits() <= trial.spec.instances && trial.nowMs < service.startedMs + restartMs + holdMs(trial);
+
     const mayProlong = course.kill === 'if-overtaken' && !course.isFixed && trial.feeder.redelivers;
     const last = { hits: 0, hitMs: 0, arrivedCount: 0, arrivedMs: 0 };
     let isRetrying = false;
+
     const isOver = async ({ isOvertaken, arrivedCount }: Progress): Promise<boolean> => {
       const [hits, nowMs] = [await fault.hits(), elapsedMs()];
       if (hits > last.hits) Object.assign(last, { hits, hitMs: nowMs });
@@ -78,6 +82,7 @@ export async function sustain(trial: Trial, fault: WriteFault, course: Course): 
       return nowMs > limitMs || (isOvertaken && course.kill === 'when-overtaken');
     };
     await trial.until(isOver, { timeoutMs: Infinity, expectsExits: true });
+
     const retriedMs = isRetrying ? elapsedMs() : undefined;
     const length = `for ${(elapsedMs() / 1000).toFixed(1)} s`;
     // The process might still retry the write of a promised input, and so hide the risk.
