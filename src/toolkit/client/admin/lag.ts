@@ -30,6 +30,7 @@ export function progressOf(group: FoundGroup): Promise<Progress[]> {
 
 export async function lagOf(group: FoundGroup): Promise<GroupLag> {
   const { client } = group;
+
   // The offsets are read before the ends of the logs, so that the lag is never too low.
   const offsets = await progressOf(group);
   const readTopics = await readTopicsOf(group, [group]);
@@ -38,9 +39,11 @@ export async function lagOf(group: FoundGroup): Promise<GroupLag> {
     offsets.map(({ topic }) => topic),
   );
   const progress = new Map(offsets.map((each) => [partitionName(each), each]));
+
   const { located, hiddenTopics } = await locate(client, [...subscribed, ...offsets.map(({ topic }) => topic)]);
   const relevant = located.filter((each) => subscribed.has(each.topic) || progress.has(partitionName(each)));
   const ranges = await logRanges(client, relevant);
+
   const next = await nextRecords(
     client,
     relevant.flatMap((each) => {
@@ -54,6 +57,7 @@ export async function lagOf(group: FoundGroup): Promise<GroupLag> {
       return offset < range.endOffset && lagMax !== 0 ? [{ ...each, offset, endOffset: range.endOffset }] : [];
     }),
   );
+
   const holders = holdersOf(group.members);
   const partitions = relevant.map(({ topic, partition }) => {
     const name = partitionName({ topic, partition });
@@ -68,5 +72,6 @@ export async function lagOf(group: FoundGroup): Promise<GroupLag> {
       memberId: holders({ topic, partition })[0] ?? null,
     };
   });
+
   return { partitions, lag: partitions.reduce((sum, { lag }) => sum + (lag ?? 0), 0), next, ranges, hiddenTopics };
 }

@@ -69,6 +69,7 @@ export async function createTopic(session: ClientSession, input: Input<'createTo
   const { client } = session;
   const { name, partitions = BROKER_DEFAULT, replicas = BROKER_DEFAULT, configs = {} } = input;
   assertTopicName(name);
+
   const topic = {
     name,
     numPartitions: partitions,
@@ -76,10 +77,12 @@ export async function createTopic(session: ClientSession, input: Input<'createTo
     configs: Object.entries(configs).map(([key, value]) => ({ name: key, value: String(value) })),
   };
   await session.waitForSafePlacement?.({ newTopics: [name], replicas: replicas > 0 ? replicas : undefined });
+
   const { topics: known } = await client.retrying(() =>
     client.metadata(client.isDenied('DESCRIBE', 'TOPIC', name) ? [] : [name]),
   );
   const [before] = known;
+
   const response = await changeTopic(client, {
     action: `create topic ${quoted(name)}`,
     exchange: { request: createTopicsRequest, response: createTopicsResponse },
@@ -89,6 +92,7 @@ export async function createTopic(session: ClientSession, input: Input<'createTo
   }).catch((error: unknown) => {
     throw withNearestSetting(error, Object.keys(configs));
   });
+
   // As in Kafka, Create does not imply Describe. The topic exists now, so the call must not fail for lack of it.
   if (before === undefined || errorName(before.errorCode) === 'TOPIC_AUTHORIZATION_FAILED') {
     const { topicId: id, numPartitions, replicationFactor } = response.topics[0]!;
@@ -98,6 +102,7 @@ export async function createTopic(session: ClientSession, input: Input<'createTo
     };
     return { name, internal: false, ...sizes, id, partitions: [], configs: {} };
   }
+
   await pollUntil(session, {
     goal: `the leaders of the new topic ${quoted(name)}`,
     timeoutMs: PROPAGATION_TIMEOUT_MS,

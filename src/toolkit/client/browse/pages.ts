@@ -144,9 +144,11 @@ async function readPage(
   const cursor = options.cursor === undefined ? null : decodeBookmark(options.cursor, 'cursor');
   const isForward = options.order === 'oldest';
   if (cursor !== null && cursor.topicId !== log.id) throw log.recreated();
+
   const start = cursor?.start ?? options;
   const partitions = log.partitions(options.partition);
   const ranges = await log.ranges(partitions);
+
   const places = new Map(
     partitions.map((partition) => [partition, cursor === null ? UNKNOWN : (cursor.places.get(partition) ?? AT_ZERO)]),
   );
@@ -158,6 +160,7 @@ async function readPage(
   )) {
     places.set(partition, { offset, timestamp: null });
   }
+
   const unread = [...ranges].flatMap(([partition, { startOffset, endOffset }]): ScanRange[] => {
     const { offset, timestamp } = places.get(partition)!;
     if (offset === null) return [];
@@ -166,8 +169,10 @@ async function readPage(
       : { endOffset: Math.min(offset, endOffset) };
     return [{ partition, startOffset, endOffset, timestamp, ...side }];
   });
+
   const { scans, ...failures } = await scanPartitions(log, unread, { ...options, onRecord });
   for (const scan of scans) places.set(scan.partition, scan.remaining === 0 && !isForward ? AT_ZERO : placeAfter(scan));
+
   const remaining = sum(scans.map((scan) => (scan.isUnavailable ? 0 : scan.remaining)));
   const ends = new Map(partitions.map((partition) => [partition, endOf(ranges.get(partition)) ?? UNKNOWN]));
   return {

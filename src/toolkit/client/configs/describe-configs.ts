@@ -39,11 +39,13 @@ export async function describeConfigs<Kind extends TargetKind>(
     { request: describeConfigsRequest, response: describeConfigsResponse },
     { body: { resources: [{ ...target.resource, configurationKeys: null }], includeSynonyms: true } },
   );
+
   const action = `read the settings of ${target.title}`;
   // Before 4.0, a group is an unknown resource type. Later releases return this error only for an empty name.
   const isNamedGroup = target.kind === 'group' && target.resource.resourceName !== '';
   if (isNamedGroup && errorName(results[0]!.errorCode) === 'INVALID_REQUEST') throw olderReleaseError(action, '4.0');
   assertSuccess(action, results[0]!);
+
   // A topic's synonyms omit a broker setting in another unit, such as log.retention.hours.
   const defaults = target.kind === 'topic' ? session.client.insight?.home?.topicDefaults() : undefined;
   const inherited = ({ name, synonyms, configSource: own }: Described, source: ConfigSource | Kind): string | null => {
@@ -54,6 +56,7 @@ export async function describeConfigs<Kind extends TargetKind>(
     if (source !== 'broker' && source !== 'cluster') return null;
     return synonyms.find((synonym) => synonym.name === name && synonym.source !== own)?.value ?? null;
   };
+
   const kind: TargetKind = target.kind;
   const emulated = session.client.insight?.home?.emulatedSettings(kind === 'cluster' ? 'broker' : kind) ?? {};
   return results[0]!.configs

@@ -76,12 +76,14 @@ function assertValid({ topic, to, startOffset = 0, endOffset, since = 0, until }
 async function beginCopy(session: ClientSession, query: Query, topicId: string): Promise<CopyProgress> {
   const { topic, since, startOffset = 0, endOffset = Number.POSITIVE_INFINITY } = query;
   const source = { topic, partitions: query.partition === undefined ? undefined : [query.partition] };
+
   // These ends are read first, so a committed end can be lower only because of an open transaction.
   const { progress: written } = await Reader.open(session, {
     ...source,
     from: 'latest',
     isolation: 'read_uncommitted',
   });
+
   await awaitMarkers(session, topic);
   const from = since === undefined ? 'earliest' : { timestamp: Number(since) };
   const { progress: committed } = await Reader.open(session, { ...source, from });
@@ -90,11 +92,13 @@ async function beginCopy(session: ClientSession, query: Query, topicId: string):
     offset: Math.max(each.offset, startOffset),
     endOffset: Math.min(each.endOffset, endOffset),
   }));
+
   const blocked = committed
     .filter(
       (each, index) => Math.max(each.endOffset, startOffset) < Math.min(written[index]?.endOffset ?? 0, endOffset),
     )
     .map((each) => [each.partition, each.endOffset] as const);
+
   // A caller that names the first offset expects its record.
   const deletions = (query.startOffset === undefined || since !== undefined ? [] : ranges)
     .map(({ partition, offset }) => ({
@@ -103,6 +107,7 @@ async function beginCopy(session: ClientSession, query: Query, topicId: string):
       count: Math.min(offset, endOffset) - startOffset,
     }))
     .filter(({ count }) => count > 0);
+
   const partitioners = query.partitioner === undefined && query.keepPartitions !== true ? CLIENT_PARTITIONERS : [];
   return {
     topicId,

@@ -94,6 +94,7 @@ function textOf(value: unknown, path: Path, isTagged: boolean): string {
 function objectText(given: object, path: Path, isTagged: boolean): string {
   if (path.length >= DEPTH_MAX)
     throw new ValueError('', `is circular, or has more than ${DEPTH_MAX} levels of nesting`);
+
   // Unlike `instanceof`, the tag also recognizes the objects of a test that Jest runs in a context of its own.
   const tag = Object.prototype.toString.call(given).slice('[object '.length, -1);
   if (tag === 'ArrayBuffer' || tag === 'SharedArrayBuffer') return bytesText(Buffer.from(given as ArrayBuffer));
@@ -104,19 +105,23 @@ function objectText(given: object, path: Path, isTagged: boolean): string {
   if (tag === 'Date' && Number.isNaN(Number(given))) throw unwritable(path, 'an invalid Date');
   if (tag === 'Promise') throw unwritable(path, 'a Promise');
   if (/^(String|Number|Boolean|BigInt)$/.test(tag)) return textOf(given.valueOf(), path, isTagged);
+
   const value: unknown = 'toJSON' in given && typeof given.toJSON === 'function' ? given.toJSON() : given;
   if (tag === 'Date' && isTagged && typeof value === 'string') return JSON.stringify({ [TIME_TAG]: value });
   if (typeof value !== 'object' || value === null) return textOf(value, path, isTagged);
+
   const inner = (key: string | number, item: unknown): string => {
     path.push(key);
     const text = textOf(item, path, isTagged);
     path.pop();
     return text;
   };
+
   const isMap = tag === 'Map' && value === given;
   if (!isMap && Symbol.iterator in value) {
     return `[${Array.from(value as Iterable<unknown>, (item, index) => inner(index, item)).join(',')}]`;
   }
+
   const entries = isMap ? [...(value as Map<unknown, unknown>)] : Object.entries(value);
   // The content of an Error, a Blob or a RegExp is not in its properties, so a record would get its defaults instead.
   if (!isMap && value === given && tag !== 'Object' && entries.length === 0)
@@ -126,6 +131,7 @@ function objectText(given: object, path: Path, isTagged: boolean): string {
       entries.map(([key]) => key),
       path,
     );
+
   const members = entries.flatMap(([name, item]) =>
     item === undefined ? [] : `${JSON.stringify(String(name))}:${inner(String(name), item)}`,
   );
