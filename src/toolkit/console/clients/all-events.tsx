@@ -16,6 +16,7 @@ export function AllEvents({ feed }: { feed: Polled<EventFeed> }): JSX.Element {
   const search = query.get('search') ?? '';
   const kind = query.get('kind') ?? '';
   const client = query.get('client');
+
   const matches = (event: KafkaEvent): boolean =>
     (kind === '' || (kind === 'problems' ? isProblem(event) : event.kind === kind)) &&
     (client === null || event.clientId === client) &&
@@ -28,6 +29,7 @@ export function AllEvents({ feed }: { feed: Polled<EventFeed> }): JSX.Element {
       event.setting,
     ]);
   const shown = feed.data?.events.filter(matches) ?? [];
+
   return (
     <Loaded polled={feed}>
       {({ events, dropped }) => (
@@ -59,6 +61,7 @@ export function AllEvents({ feed }: { feed: Polled<EventFeed> }): JSX.Element {
               {dropped && ' · older events were dropped'}
             </span>
           </div>
+
           {shown.length > 0 ? (
             <EventList events={shown} />
           ) : events.length > 0 ? (

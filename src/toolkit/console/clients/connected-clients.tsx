@@ -70,6 +70,7 @@ export function ConnectedClients(): JSX.Element {
   const search = useRoute().query.get('search') ?? '';
   const all = polled.data?.clients ?? [];
   const shown = all.filter((client) => containsWords(search, identityOf(client)));
+
   const filter = (all.length > 0 || search !== '') && (
     <input
       type="search"
@@ -79,6 +80,7 @@ export function ConnectedClients(): JSX.Element {
       onInput={(event) => setQuery({ search: event.currentTarget.value })}
     />
   );
+
   return (
     <Section title="Connected clients" actions={filter}>
       {polled.data?.truncated && (

@@ -52,12 +52,14 @@ export function RecoverButton(): JSX.Element {
 /** The buttons that disrupt and restore one broker of a local cluster. */
 export function BrokerActions({ nodeId, state }: { nodeId: number; state: LocalState }): JSX.Element {
   const [isBusy, run] = useChange();
+
   const choose = (label: Label): void => {
     const { operation, done, wayBack } = ACTIONS[label];
     const action = async (): Promise<void> => {
       await call(operation, { broker: nodeId });
       toast(`${done} broker ${nodeId}.`);
     };
+
     if (wayBack !== null && nodeId === broker.value?.nodeId) {
       confirm({
         title: `${label} the broker that serves this page?`,
@@ -72,8 +74,10 @@ export function BrokerActions({ nodeId, state }: { nodeId: number; state: LocalS
       });
       return;
     }
+
     run(action);
   };
+
   return (
     <span class="row-actions">
       {OFFERED[state].map((label) => (

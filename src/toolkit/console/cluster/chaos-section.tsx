@@ -34,6 +34,7 @@ const EXPERIMENT_COLUMNS: readonly Column<ChaosExperiment>[] = [
 export function ChaosSection(): JSX.Element {
   const [isAsking, setAsking] = useState(false);
   const polled = usePoll((signal) => call('chaosStatus', {}, signal));
+
   const stop = ({ id }: ChaosReport): void =>
     void call('stopChaos', { id })
       .then(
@@ -41,6 +42,7 @@ export function ChaosSection(): JSX.Element {
         (error: Error) => toast(error.message),
       )
       .then(refresh);
+
   return (
     <Section title="Chaos">
       <Loaded polled={polled}>
@@ -55,6 +57,7 @@ export function ChaosSection(): JSX.Element {
                 {run?.state === 'running' ? 'Stop chaos' : 'Start chaos'}
               </button>
             </div>
+
             {run?.experiments !== undefined && run.experiments.length > 0 && (
               <Table
                 label="Experiments"
@@ -100,6 +103,7 @@ function StartDialog({ available, onClose }: { available: readonly ChaosKind[]; 
   const [kinds, setKinds] = useState<readonly ChaosKind[]>([]);
   const toggle = (kind: ChaosKind): void =>
     setKinds((last) => (last.includes(kind) ? last.filter((each) => each !== kind) : [...last, kind]));
+
   const start = async (): Promise<void> => {
     const scope = Object.fromEntries(
       SCOPE_KEYS.flatMap((key) => (form[key].trim() === '' ? [] : [[key, form[key].trim()]])),
@@ -112,6 +116,7 @@ function StartDialog({ available, onClose }: { available: readonly ChaosKind[]; 
     });
     toast(`Started chaos with seed ${seed}.`);
   };
+
   return (
     <Dialog title="Start chaos" submitLabel="Start" onSubmit={start} onClose={onClose}>
       <div class="fields">
@@ -124,6 +129,7 @@ function StartDialog({ available, onClose }: { available: readonly ChaosKind[]; 
           <input type="number" min={0} placeholder="Random" {...bound('seed')} />
         </Field>
       </div>
+
       <div class="fields">
         {SCOPE_KEYS.map((key) => (
           <Field key={key} label={SCOPES[key]}>
@@ -131,6 +137,7 @@ function StartDialog({ available, onClose }: { available: readonly ChaosKind[]; 
           </Field>
         ))}
       </div>
+
       <details>
         <summary>Use only some kinds of faults</summary>
         {available.map((kind) => (

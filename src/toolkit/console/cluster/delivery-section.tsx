@@ -46,6 +46,7 @@ export function DeliverySection(): JSX.Element {
   // The form outlives the dialog, because a check is usually repeated.
   const [form, bound] = useForm(INITIAL_FORM);
   const [result, setResult] = useState<{ holds: boolean; text: string } | null>(null);
+
   const verify = async (): Promise<void> => {
     setResult(null);
     try {
@@ -55,6 +56,7 @@ export function DeliverySection(): JSX.Element {
       setResult({ holds: false, text: (error as Error).message });
     }
   };
+
   return (
     <Section title="Delivery">
       <div class="card padded control">
@@ -63,6 +65,7 @@ export function DeliverySection(): JSX.Element {
           Verify delivery
         </button>
       </div>
+
       {result !== null && (
         <Notice tone={result.holds ? 'good' : 'bad'}>
           {result.text.split('\n').map((line, index) => (
@@ -72,6 +75,7 @@ export function DeliverySection(): JSX.Element {
           ))}
         </Notice>
       )}
+
       {isAsking && (
         <Dialog title="Verify delivery" submitLabel="Verify" onSubmit={verify} onClose={() => setAsking(false)}>
           <div class="fields">

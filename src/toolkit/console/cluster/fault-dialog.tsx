@@ -21,22 +21,26 @@ export function FaultDialog({ choices, nodeIds, onClose }: FaultDialogProps): JS
   const errors = isRegistry ? REGISTRY_STATUSES : choices.errors;
   const defaultError = isRegistry ? '503' : INITIAL_FORM.error;
   const form = errors.includes(entered.error) ? entered : { ...entered, error: defaultError };
+
   const bound = (field: keyof FaultForm) => ({
     value: form[field],
     onInput({ currentTarget: { value } }: { currentTarget: { value: string } }) {
       setForm((last) => ({ ...last, [field]: value }));
     },
   });
+
   const { effect } = form;
   const isDisk = effect === 'full' || effect === 'slow';
   const supported = choices.apis.find(({ name }) => name === form.api)?.matchers;
   const matchers = (Object.keys(MATCHERS) as Matcher[]).filter(
     (matcher) => (matcher === 'clientId' && !isRegistry) || supported === undefined || supported.includes(matcher),
   );
+
   const add = async (): Promise<void> => {
     await call('addFault', ruleOf(form, matchers));
     toast('Added the fault.');
   };
+
   return (
     <Dialog title="Add a fault" submitLabel="Add" onSubmit={add} onClose={onClose}>
       <div class="fields fault-fields">
@@ -64,6 +68,7 @@ export function FaultDialog({ choices, nodeIds, onClose }: FaultDialogProps): JS
           </Field>
         )}
       </div>
+
       <div class="fields">
         {!isDisk && (
           <Field label="API">
@@ -101,6 +106,7 @@ export function FaultDialog({ choices, nodeIds, onClose }: FaultDialogProps): JS
           </select>
         </Field>
       </div>
+
       {isDisk ? (
         <p class="muted">A disk fault affects all writes of records, including replication, until it is removed.</p>
       ) : (

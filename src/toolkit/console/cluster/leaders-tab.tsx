@@ -19,11 +19,13 @@ export function LeadersTab(): JSX.Element {
   const [search, show] = [query.get('search') ?? '', query.get('show') ?? ''];
   const [isCreating, setCreating] = useState(false);
   const polled = usePoll((signal) => call('listPartitions', {}, signal), { everyMs: 2000 });
+
   // A problem of an internal topic stops groups or transactions, so it is always shown.
   const rows = (polled.data ?? [])
     .filter((row) => healthOf(row) !== 'in sync' || show === 'all' || (show !== 'problems' && !row.internal))
     .filter(({ topic, partition }) => `${topic}-${partition}`.toLowerCase().includes(search.trim().toLowerCase()))
     .sort((a, b) => severityOf(a) - severityOf(b) || Number(a.internal) - Number(b.internal));
+
   return (
     <>
       <div class="row">
@@ -44,6 +46,7 @@ export function LeadersTab(): JSX.Element {
           Create topic
         </button>
       </div>
+
       <Loaded polled={polled}>
         {() => {
           if (rows.length > 0) {

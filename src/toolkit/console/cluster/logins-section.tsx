@@ -18,11 +18,13 @@ export function LoginsSection(): JSX.Element | null {
   const [isAsking, setAsking] = useState(false);
   const polled = usePoll((signal) => call('logins', {}, signal), { everyMs: 3000 });
   if (!polled.data?.enabled) return null;
+
   const button = (label: string, change: LoginChange): JSX.Element => (
     <button type="button" onClick={() => void apply(change).then(refresh, (error: Error) => toast(error.message))}>
       {label}
     </button>
   );
+
   return (
     <Section title="Logins">
       <Loaded polled={polled}>

@@ -28,6 +28,7 @@ export function OverviewTab({
 }): JSX.Element {
   const { brokers, controllers, activeController } = cluster;
   const { data: partitions, error } = usePoll((signal) => call('listPartitions', {}, signal), { everyMs: 2000 });
+
   const problems = (health: Health, tone: string): JSX.Element | string => {
     const count = partitions?.filter((partition) => healthOf(partition) === health).length;
     if (!count) return formatCount(count);
@@ -37,12 +38,14 @@ export function OverviewTab({
       </a>
     );
   };
+
   const rate = (title: string, counter: keyof BrokerTraffic, format: typeof formatBytes): Column<BrokerStatus> => ({
     title,
     isNumeric: true,
     isMinor: true,
     cell: ({ nodeId }) => <span class="rate">{format(rateBetween(readings.slice(-2), nodeId, counter))}</span>,
   });
+
   const columns: Column<BrokerStatus>[] = [
     {
       title: 'Broker',
@@ -73,6 +76,7 @@ export function OverviewTab({
     rate('Bytes in/s', 'bytesIn', formatBytes),
     rate('Bytes out/s', 'bytesOut', formatBytes),
   ];
+
   const mayChange = cluster.mayAlter && brokers.some(({ localState }) => localState !== null);
   if (mayChange) {
     columns.push({
@@ -80,8 +84,10 @@ export function OverviewTab({
       cell: ({ nodeId, localState }) => localState !== null && <BrokerActions nodeId={nodeId} state={localState} />,
     });
   }
+
   const running = brokers.filter((broker) => stateOf(broker) === 'running').length;
   const dedicated = controllers.filter((id) => !brokers.some(({ nodeId }) => nodeId === id));
+
   return (
     <>
       <Stats
@@ -102,12 +108,14 @@ export function OverviewTab({
         ]}
       />
       {partitions === undefined && <ErrorNotice error={error} />}
+
       <Section title="Brokers" actions={mayChange && <RecoverButton />}>
         <div class="brokers">
           <Table label="Brokers" columns={columns} rows={brokers} keyOf={({ nodeId }) => nodeId} />
         </div>
         {dedicated.length > 0 && <p class="muted">Nodes that are only controllers: {dedicated.join(', ')}</p>}
       </Section>
+
       <Section title="Throughput">
         <div class="columns">
           {CHARTS.map(({ title, counter, format }) => (

@@ -43,10 +43,12 @@ export function TestingTab({ polled }: { polled: Polled<ClusterStatus> }): JSX.E
 function TimeSection({ isEnabled }: { isEnabled: boolean }): JSX.Element {
   const [isAsking, setAsking] = useState(false);
   const [duration, setDuration] = useState('1h');
+
   const advance = async (): Promise<void> => {
     await call('advance', { duration: duration.trim() });
     toast(`Advanced time by ${duration.trim()}.`);
   };
+
   return (
     <Section title="Time">
       <div class="card padded control">
@@ -62,6 +64,7 @@ function TimeSection({ isEnabled }: { isEnabled: boolean }): JSX.Element {
           Advance time
         </button>
       </div>
+
       {isAsking && (
         <Dialog
           title="Advance time"
@@ -90,6 +93,7 @@ function ResetSection({ isEnabled }: { isEnabled: boolean }): JSX.Element {
   const [asked, setAsked] = useState<{ snapshot?: string } | null>(null);
   const [isSaving, setSaving] = useState(false);
   const polled = usePoll((signal) => call('listSnapshots', {}, signal), { everyMs: 3000 });
+
   const save = async (): Promise<void> => {
     if (isSaving) return;
     setSaving(true);
@@ -102,6 +106,7 @@ function ResetSection({ isEnabled }: { isEnabled: boolean }): JSX.Element {
     setSaving(false);
     refresh();
   };
+
   const columns: Column<Snapshot>[] = [
     { title: 'Snapshot', cell: ({ id }) => <code>{id}</code> },
     { title: 'Topics', isNumeric: true, isMinor: true, cell: ({ topics }) => formatCount(topics) },
@@ -121,6 +126,7 @@ function ResetSection({ isEnabled }: { isEnabled: boolean }): JSX.Element {
       ),
     },
   ];
+
   return (
     <Section title="Snapshots and reset">
       <div class="card padded control">
@@ -142,6 +148,7 @@ function ResetSection({ isEnabled }: { isEnabled: boolean }): JSX.Element {
           </button>
         </span>
       </div>
+
       <Loaded polled={polled}>
         {(rows) => rows.length > 0 && <Table label="Snapshots" columns={columns} rows={rows} keyOf={({ id }) => id} />}
       </Loaded>

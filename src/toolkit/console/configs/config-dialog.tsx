@@ -22,15 +22,18 @@ export function ConfigDialog({
   const choices = choicesOf(entry);
   const [value, setValue] = useState(entry.value ?? choices?.[0] ?? '');
   const [isForAll, setForAll] = useState(!entry.perBroker && entry.source !== 'broker');
+
   const save = async (): Promise<void> => {
     await changeSetting(owner, { setting: entry.name, value, isForAll });
     toast(`Changed ${entry.name}.`);
   };
+
   const hints = [
     entry.sensitive ? 'The current value is hidden' : readableValue(entry.name, value.trim()),
     choices === null && entry.validValues !== null && `Allowed: ${entry.validValues}`,
     entry.defaultValue && `Kafka's default: ${entry.defaultValue}`,
   ];
+
   return (
     <Dialog title={entry.name} submitLabel="Save" onSubmit={save} onClose={onClose}>
       <p class="muted">

@@ -32,6 +32,7 @@ export function ConfigEditor({ children, ...owner }: ConfigOwner & { children?: 
     everyMs: POLL_INTERVAL_MS,
   });
   const changedCount = polled.data?.filter(({ source }) => source !== 'default').length;
+
   const columns: Column<Setting>[] = [
     { title: 'Setting', cell: (entry) => <Name entry={entry} /> },
     { title: 'Value', cell: (entry) => <Value entry={entry} /> },
@@ -72,6 +73,7 @@ export function ConfigEditor({ children, ...owner }: ConfigOwner & { children?: 
       ),
     },
   ];
+
   return (
     <>
       <div class="row">
@@ -89,6 +91,7 @@ export function ConfigEditor({ children, ...owner }: ConfigOwner & { children?: 
           </span>
         )}
       </div>
+
       <Loaded polled={polled}>
         {(entries) => {
           const rows = shownEntries(entries, type, filter);

@@ -53,6 +53,7 @@ function EventRow({ event, ownGroup }: { event: KafkaEvent; ownGroup: string | u
   const { time, firstTime, count, topic, group, clientId, error, kind, nodeId } = event;
   const { subject } = event.details;
   const isMissing = kind === 'topic-deleted' || error === 'INVALID_TOPIC_EXCEPTION';
+
   return (
     <li>
       <time class="muted" title={`${formatTime(time, { milliseconds: true })} on broker ${nodeId}`}>

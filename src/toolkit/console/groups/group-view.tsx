@@ -39,13 +39,16 @@ export function GroupView({ group: id }: { group: string }): JSX.Element {
     history.current = withSample(history.current, lagSample(details, Date.now()));
     return details;
   });
+
   const explained = usePoll((signal) => explainGroup(id, signal), { everyMs: 2000 });
   // After a failed poll, the last findings may no longer be true.
   const { findings = [], positions = [] } = (explained.error ? undefined : explained.data) ?? {};
+
   const tab = TABS.find((each) => each.id === query.get('tab')) ?? TABS[0];
   const tabs = TABS.map((each) => ({ title: each.title, href: href(['groups', id], { tab: each.id }) }));
   const isMissing = hasCode(polled.error, 'OTTLA_NOT_FOUND');
   const group = isMissing ? undefined : polled.data;
+
   return (
     <Page
       title={nameOf(id)}
@@ -58,6 +61,7 @@ export function GroupView({ group: id }: { group: string }): JSX.Element {
       {(group || tab.id !== 'settings') && (
         <Findings findings={findings} linkOf={(finding) => group && <RecordLink group={group} finding={finding} />} />
       )}
+
       {!isMissing && <Loaded polled={polled}>{(found) => <Totals group={found} />}</Loaded>}
       {(group ?? polled.error) && <Tabs tabs={tabs} current={TABS.indexOf(tab)} />}
       {isMissing &&
@@ -68,6 +72,7 @@ export function GroupView({ group: id }: { group: string }): JSX.Element {
             <Text value={polled.error!.message} lengthMax={1000} />
           </Empty>
         ))}
+
       {group && tab.id === '' && (
         <LagTab group={group} positions={positions} history={history.current} onSeek={setSeekScope} />
       )}

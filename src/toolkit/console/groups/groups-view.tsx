@@ -70,6 +70,7 @@ export function GroupsView(): JSX.Element {
 function GroupList({ groups }: { groups: readonly GroupOverview[] }): JSX.Element {
   const search = useRoute().query.get('search') ?? '';
   const wanted = search.trim().toLowerCase();
+
   const { troubled, isComplete } = useProblems();
   const markOf = ({ id }: GroupOverview): string => (troubled.has(id) ? 'Problem' : '');
   const state: Column<GroupOverview> = {
@@ -82,11 +83,13 @@ function GroupList({ groups }: { groups: readonly GroupOverview[] }): JSX.Elemen
     ),
   };
   const columns = GROUP_COLUMNS.map((column) => (column.title === state.title ? state : column));
+
   const rows = groups.filter((group) =>
     [nameOf(group.id), stateOf(group), markOf(group), typeOf(group), ...group.topics].some((text) =>
       text.toLowerCase().includes(wanted),
     ),
   );
+
   return (
     <>
       <div class="row">
@@ -102,6 +105,7 @@ function GroupList({ groups }: { groups: readonly GroupOverview[] }): JSX.Elemen
           {plural(groups.length, 'group')}
         </span>
       </div>
+
       {rows.length === 0 ? (
         <Empty title="No group matches the filter" />
       ) : (

@@ -28,13 +28,16 @@ export function LagTab({ group, positions, history, onSeek }: LagTabProps): JSX.
       </Empty>
     );
   }
+
   const charted = chartedPartitions(history);
   const wanted = search.trim().toLowerCase();
   const rows = group.partitions.filter((row) => `${row.topic}-${row.partition}`.toLowerCase().includes(wanted));
+
   const offsets = new Map(positions.map(({ topic, partition, offset }) => [`${topic}-${partition}`, offset]));
   const positionOf = ({ topic, partition }: GroupPartition): number | null =>
     offsets.get(`${topic}-${partition}`) ?? null;
   const differing = rows.find((row) => positionOf(row) !== null && positionOf(row) !== row.committedOffset);
+
   const filter = (
     <input
       type="search"
@@ -44,6 +47,7 @@ export function LagTab({ group, positions, history, onSeek }: LagTabProps): JSX.
       onInput={(event) => setQuery({ search: event.currentTarget.value })}
     />
   );
+
   return (
     <>
       <Section title="Partitions" actions={filter}>
@@ -67,6 +71,7 @@ export function LagTab({ group, positions, history, onSeek }: LagTabProps): JSX.
           </p>
         )}
       </Section>
+
       <div class="columns">
         <Chart
           title="Total lag"
@@ -95,6 +100,7 @@ function columnsOf(
 ): Column<GroupPartition>[] {
   const isShare = type === 'share';
   const holders = holdersOf(members);
+
   const position: Column<GroupPartition> = {
     title: 'Fetch position',
     isNumeric: true,
@@ -102,6 +108,7 @@ function columnsOf(
     sortBy: (row) => positionOf(row) ?? -1,
     cell: (row) => <OffsetLink row={row} offset={positionOf(row)} />,
   };
+
   const owner: Column<GroupPartition> = {
     title: isShare ? 'Members' : 'Member',
     isMinor: true,
@@ -115,6 +122,7 @@ function columnsOf(
         </span>
       ),
   };
+
   const seek: Column<GroupPartition> = {
     title: '',
     cell: (row) => (
@@ -123,6 +131,7 @@ function columnsOf(
       </button>
     ),
   };
+
   return [
     TOPIC_COLUMN,
     { title: 'Partition', isNumeric: true, sortBy: ({ partition }) => partition, cell: ({ partition }) => partition },

@@ -42,6 +42,7 @@ export function SeekDialog({ group, initial, onClose }: SeekDialogProps): JSX.El
     shift: '',
     source: '',
   });
+
   const positions: Record<Target, SeekOptions['to'] | null> = {
     earliest: 'earliest',
     latest: 'latest',
@@ -58,12 +59,15 @@ export function SeekDialog({ group, initial, onClose }: SeekDialogProps): JSX.El
     ...(partition === '' ? {} : { partition: Number(partition) }),
   };
   const preview = usePreview(input, (asked, signal) => call('seekGroup', { ...asked, dryRun: true }, signal));
+
   const seek = async (): Promise<void> => {
     const changed = await call('seekGroup', input!);
     toast(`${isShare ? 'Set new start' : 'Committed new'} offsets for ${plural(changed.length, 'partition')}.`);
   };
+
   const allTopics = target === 'group' ? "the source group's topics" : 'its topics';
   const scope = partition === '' ? `every partition of ${topic || allTopics}` : `${topic}-${partition}`;
+
   return (
     <Dialog
       title="Change the group's offsets?"
@@ -98,6 +102,7 @@ export function SeekDialog({ group, initial, onClose }: SeekDialogProps): JSX.El
           </select>
         </Field>
       </div>
+
       <div class="fields">
         <Field label="Position">
           <select {...bound('target')}>
@@ -125,6 +130,7 @@ export function SeekDialog({ group, initial, onClose }: SeekDialogProps): JSX.El
         )}
         {target === 'group' && <OtherGroupField ownId={group.id} {...bound('source')} />}
       </div>
+
       <div class="seek-preview">
         {preview.data ? (
           <SeekPreview current={group.partitions} planned={preview.data} />

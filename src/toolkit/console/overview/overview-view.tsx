@@ -110,6 +110,7 @@ function FilteredPicture({ items }: { items: Items }): JSX.Element {
   const search = query.get('search') ?? '';
   const [showsIdle, showsInternal] = [query.has('showIdle'), query.has('showInternal')];
   const showsEnded = query.has('showEnded');
+
   const selection = select(items, { search, showsIdle, showsInternal, showsEnded });
   const { idle, internal, excess } = selection.hidden;
   const hidden = [
@@ -118,6 +119,7 @@ function FilteredPicture({ items }: { items: Items }): JSX.Element {
     internal > 0 && plural(internal, 'internal topic'),
     excess > 0 && `${formatCount(excess)} more, which the filter finds`,
   ].filter(Boolean);
+
   const toggle = (label: string, parameter: string): JSX.Element => (
     <label class="row">
       <input
@@ -128,6 +130,7 @@ function FilteredPicture({ items }: { items: Items }): JSX.Element {
       {label}
     </label>
   );
+
   return (
     <>
       <div class="row">

@@ -72,6 +72,7 @@ function Box({
     nameOf(name),
     column.map((each) => each.name),
   );
+
   return (
     <a
       class={`${item.kind} ${hasProblem ? 'problem' : gapClass}`}

@@ -30,13 +30,16 @@ export function BytesInput(props: BytesInputProps): JSX.Element {
       </p>
     );
   }
+
   const line = draft.text.replace(/[\t\n\r]/g, '');
   const hasInvisible = visible(line) !== line;
+
   const edit = (text: string): void => {
     setProblem(null);
     if (text === '' && isNullWhenCleared && draft.format === 'Text') onChange(NULL);
     else onChange({ format: draft.format === 'Hex' ? 'Hex' : 'Text', text });
   };
+
   const convert = (select: HTMLSelectElement): void => {
     try {
       onChange(converted(draft, select.value as Format, subject));
@@ -46,6 +49,7 @@ export function BytesInput(props: BytesInputProps): JSX.Element {
       setProblem(error as Error);
     }
   };
+
   return (
     <div class="produce-bytes">
       <TextInput

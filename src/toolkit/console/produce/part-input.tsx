@@ -28,6 +28,7 @@ export function PartInput(props: PartInputProps): JSX.Element {
   const { bytes, encoding, stored } = draft;
   const label = part === 'key' ? 'Key' : 'Value';
   const suggested = subjects.find(({ subject }) => subject === `${topic}-${part}`)?.subject;
+
   // A look at the bytes must not discard the user's edits of the decoded form.
   const [lastEncoding, setLastEncoding] = useState(encoding);
   const encode = (): void => {
@@ -35,13 +36,16 @@ export function PartInput(props: PartInputProps): JSX.Element {
     const json = stored === undefined && bytes.format === 'Text' ? bytes.text : base.json;
     onChange({ ...draft, encoding: { ...base, json } });
   };
+
   const stopEncoding = ({ json }: Encoding): void => {
     setLastEncoding(encoding);
     const typed = json === '' && part === 'key' ? NULL : ({ format: 'Text', text: json } as const);
     onChange({ ...draft, encoding: null, bytes: stored || bytes.format === 'Hex' || bytes.kept ? bytes : typed });
   };
+
   const isBrokenJson =
     part === 'value' && bytes.format === 'Text' && /^\s*[[{]/.test(bytes.text) && !isJson(bytes.text);
+
   return (
     <div class="produce-field">
       <div class="row">
@@ -83,20 +87,24 @@ function switchLabelOf(part: Part, { encoding, stored }: PartDraft, suggested: s
 function EncodingInput(props: PartInputProps & { label: string; encoding: Encoding }): JSX.Element {
   const { topic, part, label, subjects, draft, encoding, onChange } = props;
   const change = (changes: Partial<Encoding>): void => onChange({ ...draft, encoding: { ...encoding, ...changes } });
+
   const isId = /^\d+$/.test(encoding.schema);
   const link = isId
     ? href(['schemas'], { id: encoding.schema, subject: `${topic}-${part}` })
     : href(['schemas', encoding.schema]);
+
   // An ID may be that of an earlier version, whose type the list of subjects does not have.
   const type = subjects.find(({ subject, id }) => subject === encoding.schema || String(id) === encoding.schema)?.type;
   const isOwnSchema = encoding.schema === draft.stored?.encoding.schema;
   const hasMessages = isOwnSchema
     ? draft.stored?.encoding.message !== ''
     : type === 'PROTOBUF' || (type === undefined && (encoding.message !== '' || isId));
+
   const chooseSchema = (schema: string): void => {
     const chosen = subjects.find(({ subject }) => subject === schema);
     change({ schema, ...(chosen !== undefined && chosen.type !== 'PROTOBUF' && { message: '' }) });
   };
+
   return (
     <>
       <div class="produce-encoding">
@@ -133,6 +141,7 @@ function EncodingInput(props: PartInputProps & { label: string; encoding: Encodi
           <option value="none">No ID</option>
         </select>
       </div>
+
       <TextInput
         label={label}
         placeholder="JSON"
@@ -140,6 +149,7 @@ function EncodingInput(props: PartInputProps & { label: string; encoding: Encodi
         onChange={(json) => change({ json })}
         isMain={part === 'value'}
       />
+
       <small class="row muted">
         <span aria-live="polite">
           <Text value={hintOf(draft, encoding)} />

@@ -53,9 +53,11 @@ export function ProduceDialog({
     topic === ownTopic
       ? Math.max(ownPartitionCount, (initial?.partition ?? 0) + 1)
       : (topics?.find(({ name }) => name === topic)?.partitionCount ?? 0);
+
   const [compression, setCompression] = useState('none');
   const [partitioner, setPartitioner] = useState<Partitioner | undefined>(undefined);
   const [isSpread, setSpread] = useState(false);
+
   const [key, setKey] = useState(() => partDraftOf(initial?.key ?? null, initial?.decodedKey));
   const [value, setValue] = useState<PartDraft>(() =>
     initial?.value ? partDraftOf(initial.value, initial.decodedValue) : { bytes: EMPTY, encoding: null },
@@ -63,20 +65,24 @@ export function ProduceDialog({
   const valueEncoding = useValueEncoding(ownTopic);
   useExample(subjects, key, setKey, null);
   useExample(subjects, value, setValue, initial ? null : valueEncoding);
+
   const [isTombstone, setTombstone] = useState(initial?.value === null);
   const [partition, setPartition] = useState(initial?.partition ?? null);
   const [headers, setHeaders] = useState<readonly HeaderRow[]>(
     () => initial?.headers.map(([name, bytes], id) => ({ id, isNew: false, name, value: draftOf(bytes) })) ?? [],
   );
+
   const chooseTopic = (name: string): void => {
     setTopic(name);
     // The same key can belong to a different partition in another topic.
     setPartition(name === ownTopic ? (initial?.partition ?? null) : null);
   };
+
   const choosePartition = (choice: string): void => {
     setSpread(choice === 'spread');
     setPartition(choice === '' || choice === 'spread' ? null : Number(choice));
   };
+
   const produce = async (): Promise<void> => {
     const filled = headers.filter((header) => !header.isNew || header.name !== '' || header.value.text !== '');
     const sentValue = isTombstone ? { ...value, bytes: NULL, encoding: null } : value;
@@ -85,16 +91,19 @@ export function ProduceDialog({
     if (compression !== 'none') query.set('compression', compression);
     if (partitioner !== undefined) query.set('partitioner', partitioner);
     if (isSpread && canSpread) query.set('spread', 'true');
+
     const path = `/topics/${encodeURIComponent(topic)}/records${query.size === 0 ? '' : `?${query}`}`;
     const response = await request(path, { method: 'POST', body }).catch((error: Error) => {
       // The path of a field begins with the record's place in the call, which has only this record.
       error.message = error.message.replace(/^records\[0\]\./, '');
       throw error;
     });
+
     const [position] = JSON.parse(response) as [RecordPosition];
     toast(`Produced to partition ${position.partition} at offset ${position.offset}.`);
     onProduced?.(position);
   };
+
   const sentKey = outgoing(key);
   const hasKey = 'json' in sentKey || sentKey.format !== 'Null';
   const canSpread = !hasKey && partitionCount > 1;
@@ -103,10 +112,12 @@ export function ProduceDialog({
     partition !== null &&
     partitionCount > 1 &&
     ('json' in sentKey || !holds(sentKey, initial.key));
+
   const schemaHeaders = [
     ...(key.encoding === null ? [] : [schemaHeaderOf('key')]),
     ...(value.encoding === null ? [] : [schemaHeaderOf('value')]),
   ];
+
   return (
     <Dialog
       title={`${initial ? 'Resend from' : 'Produce to'} ${ownTopic}`}
@@ -134,6 +145,7 @@ export function ProduceDialog({
         </label>
       </PartInput>
       <Headers headers={headers} schemaHeaders={schemaHeaders} onChange={setHeaders} />
+
       <div class="fields">
         <Field
           label="Partition"
@@ -179,10 +191,12 @@ function Headers({
 }): JSX.Element {
   const listed = headers.filter(({ name, isNew }) => isNew || !schemaHeaders.includes(name));
   const shown = listed.filter(({ id, isNew }) => isNew || id < STORED_HEADERS_SHOWN);
+
   const change = (header: HeaderRow, changes: Partial<HeaderDraft>): void =>
     onChange(headers.map((other) => (other === header ? { ...header, ...changes } : other)));
   const add = (): void =>
     onChange([...headers, { id: (headers.at(-1)?.id ?? -1) + 1, isNew: true, name: '', value: EMPTY }]);
+
   return (
     <div class="produce-field">
       <div class="row">

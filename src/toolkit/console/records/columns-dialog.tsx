@@ -24,6 +24,7 @@ export function ColumnsDialog({ topic, records, display, onDisplay, onClose }: C
   const [draft, setDraft] = useState(display);
   const [typed, setTyped] = useState('');
   const offered = [...new Set([...display.columns, ...useFields(topic, records)])];
+
   const apply = async (): Promise<void> => {
     const columns = [...new Set([...draft.columns, typed.trim()])].filter((column) => column !== '');
     if (columns.length > COLUMNS_MAX) throw new Error(TOO_MANY_COLUMNS);
@@ -31,6 +32,7 @@ export function ColumnsDialog({ topic, records, display, onDisplay, onClose }: C
     if (columns.length > 0) await call('browseRecords', { topic, columns, offset: 0, limit: 1 });
     onDisplay({ ...draft, columns });
   };
+
   return (
     <Dialog title="Columns" submitLabel="Apply" onSubmit={apply} onClose={onClose}>
       {offered.length > 0 && (
@@ -47,6 +49,7 @@ export function ColumnsDialog({ topic, records, display, onDisplay, onClose }: C
           ))}
         </fieldset>
       )}
+
       <Field
         label="Add an expression"
         hint="It is written like a filter, as in value.customer.name or size(value.items)."
@@ -59,6 +62,7 @@ export function ColumnsDialog({ topic, records, display, onDisplay, onClose }: C
           onInput={(event) => setTyped(event.currentTarget.value)}
         />
       </Field>
+
       <div class="fields">
         {['key', 'value'].map((part) => (
           <Field key={part} label={`Read ${part}s as`}>

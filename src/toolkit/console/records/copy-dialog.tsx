@@ -212,6 +212,7 @@ function CopyFields({
       />
     </Field>
   );
+
   const option = (field: 'keepPartitions' | 'keepTimestamps', label: string, hint: string): JSX.Element => (
     <div>
       <label class="row">
@@ -225,6 +226,7 @@ function CopyFields({
       <small class="muted">{hint}</small>
     </div>
   );
+
   return (
     <>
       <TopicField topics={useTopics()} value={form.to} onChange={(to) => onChange({ to })} />

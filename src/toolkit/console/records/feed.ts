@@ -230,16 +230,19 @@ export class Feed {
         : [],
     );
     const position = this.#isHeld ? this.#countedPosition : this.#listedPosition;
+
     const startMs = performance.now();
     const tail = await this.#source.tail(
       { topic, partition, search, filter, columns, decode, expandAny, formatTimes, limit: PAGE_SIZE, position, open },
       signal,
     );
     signal.throwIfAborted();
+
     this.#countedPosition = tail.position;
     const entries = withMarks(listed, tail);
     const unavailable = union(this.#state.unavailable, tail.unavailable);
     const hasRecovered = unavailable.length > tail.unavailable.length;
+
     if (tail.recreated) this.#reload();
     else if (order === 'oldest') {
       if (hasRecovered) this.#reload();
@@ -259,6 +262,7 @@ export class Feed {
         this.#update({ ...extended, failures, arrived: 0, skipped, unavailable, error: undefined });
       }
     }
+
     // An expensive poll, such as a search of a busy topic, is repeated less often.
     const delayMs = Math.min(Math.max(POLL_INTERVAL_MS, 2 * (performance.now() - startMs)), RETRY_INTERVAL_MS);
     // A partition that reports its offsets but fails to fetch seems to recover in every poll, so that reload waits too.

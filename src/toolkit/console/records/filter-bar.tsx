@@ -28,6 +28,7 @@ export function FilterBar({ search, filter, error }: FilterBarProps): JSX.Elemen
   const input = useRef<HTMLInputElement>(null);
   const errorId = useId();
   useLayoutEffect(() => setTyped(filter), [filter]);
+
   const apply = (text: string): void => setQuery({ filter: text.trim(), record: undefined });
   const type = (text: string): void => {
     setTyped(text);
@@ -39,6 +40,7 @@ export function FilterBar({ search, filter, error }: FilterBarProps): JSX.Elemen
     apply(typed);
     input.current?.focus();
   };
+
   return (
     <>
       <div class="row record-filters">
@@ -79,6 +81,7 @@ export function FilterBar({ search, filter, error }: FilterBarProps): JSX.Elemen
           </button>
         </form>
       </div>
+
       {error && (
         <div id={errorId}>
           <ErrorNotice error={error} />

@@ -63,6 +63,7 @@ function NoRecords({ selection, state, hasRecords }: Omit<ListEndProps, 'onShowM
   if (state.unavailable.length > 0) {
     return <Empty title="No records could be read">A live list loads them when the partitions are available.</Empty>;
   }
+
   if (offset !== undefined || timestamp !== undefined) {
     const place = `${order === 'oldest' ? 'after' : 'before'} this ${offset === undefined ? 'time' : 'offset'}`;
     return (
@@ -74,6 +75,7 @@ function NoRecords({ selection, state, hasRecords }: Omit<ListEndProps, 'onShowM
       </Empty>
     );
   }
+
   if (state.arrived > 0) return <Empty title="The list is paused">Resume it to see the new records.</Empty>;
   if (filter !== undefined) {
     return (
@@ -84,6 +86,7 @@ function NoRecords({ selection, state, hasRecords }: Omit<ListEndProps, 'onShowM
       </Empty>
     );
   }
+
   if (search !== undefined) {
     return (
       <Empty title="No matches">
@@ -94,6 +97,7 @@ function NoRecords({ selection, state, hasRecords }: Omit<ListEndProps, 'onShowM
       </Empty>
     );
   }
+
   if (partition !== undefined) return <Empty title={`Partition ${partition} has no records`} />;
   // This state lasts if the offsets hold only transaction markers, or if compaction has removed every record.
   if (hasRecords) return <Empty title="Waiting for records">New records appear here as they arrive.</Empty>;

@@ -26,11 +26,14 @@ export function RecordList(props: RecordListProps): JSX.Element {
   const { entries, selected, selection, display, onShowGap, onKeyboardFocus, onHover } = props;
   const { search } = selection;
   const { columns, formats } = display;
+
   // A removed element gets no `pointerleave` event.
   useLayoutEffect(() => () => onHover(false), []);
+
   const records = entries.filter((entry): entry is ListedRecord => !isGap(entry));
   const tabStop = records.find((record) => addressOf(record) === selected) ?? records[0];
   const hasDates = records.some(({ timestamp }) => new Date(timestamp).toDateString() !== new Date().toDateString());
+
   const move = (event: KeyboardEvent): void => {
     const buttons = [...(event.currentTarget as Element).querySelectorAll<HTMLElement>('button[data-record]')];
     const index = buttons.indexOf(event.target as HTMLElement);
@@ -41,6 +44,7 @@ export function RecordList(props: RecordListProps): JSX.Element {
     buttons[next]?.focus();
     if (selected !== null) buttons[next]?.click();
   };
+
   return (
     <div
       class={`card record-list ${columns.length > 0 ? 'has-columns' : ''} ${search === undefined ? '' : 'has-matches'}`}
@@ -61,6 +65,7 @@ export function RecordList(props: RecordListProps): JSX.Element {
             <th class="record-value">Value{formats.has('value') && ` (${formats.get('value')})`}</th>
           </tr>
         </thead>
+
         {/* Only a movement counts, so rows that appear under a resting mouse do not stop the list. */}
         <tbody onPointerMove={(event) => onHover(event.pointerType !== 'touch')} onPointerLeave={() => onHover(false)}>
           {entries.map((entry) =>

@@ -75,6 +75,7 @@ function Details({ topic, partitionCount, record, formatted, ...shown }: Details
   const [isResending, setResending] = useState(false);
   const [resent, setResent] = useState<RecordPosition | null>(null);
   const [headerLimit, setHeaderLimit] = useState(HEADERS_PER_STEP);
+
   const { key, value, headers } = useMemo(
     () => ({
       key: bytesOf(record.key),
@@ -84,6 +85,7 @@ function Details({ topic, partitionCount, record, formatted, ...shown }: Details
     [record],
   );
   const marked = useTransactionOutcome(topic, record);
+
   return (
     <>
       <p class="row">
@@ -109,6 +111,7 @@ function Details({ topic, partitionCount, record, formatted, ...shown }: Details
           )}
         </Notice>
       )}
+
       <section aria-label="Value">
         <h3>Value</h3>
         <Part
@@ -121,6 +124,7 @@ function Details({ topic, partitionCount, record, formatted, ...shown }: Details
           nullLabel="Null, which marks the key as deleted"
         />
       </section>
+
       <section aria-label="Key">
         <h3>Key</h3>
         <Part
@@ -133,6 +137,7 @@ function Details({ topic, partitionCount, record, formatted, ...shown }: Details
           nullLabel="No key"
         />
       </section>
+
       {record.headerCount > 0 && (
         <section aria-label="Headers">
           <h3>Headers ({formatCount(record.headerCount)})</h3>
@@ -148,6 +153,7 @@ function Details({ topic, partitionCount, record, formatted, ...shown }: Details
           )}
         </section>
       )}
+
       {isResending && (
         <ProduceDialog
           topic={topic}

@@ -35,6 +35,7 @@ export function RegisterDialog({ latest, onClose }: RegisterDialogProps): JSX.El
   const [outcome, setOutcome] = useState<{ form: SchemaForm; result: SchemaCheck | Error } | null>(null);
   const change = (changes: Partial<SchemaForm>): void => setForm((last) => ({ ...last, ...changes }));
   const subject = latest?.subject ?? form.subject.trim();
+
   const run = async (action: 'check' | 'register'): Promise<unknown> => {
     try {
       const input = { subject, ...newSchemaOf(form) };
@@ -50,6 +51,7 @@ export function RegisterDialog({ latest, onClose }: RegisterDialogProps): JSX.El
     }
     return STAY_OPEN;
   };
+
   return (
     <Dialog
       title={latest ? `New version of ${subject}` : 'Register a schema'}
@@ -85,6 +87,7 @@ export function RegisterDialog({ latest, onClose }: RegisterDialogProps): JSX.El
           </select>
         </Field>
       </div>
+
       <Field label="Schema">
         <textarea
           required
@@ -143,6 +146,7 @@ function ReferenceRows({ type, rows, onChange }: ReferenceRowsProps): JSX.Elemen
   const subjects = useSubjects().filter((subject) => subject.type === type);
   const change = (index: number, changes: Partial<ReferenceRow>): void =>
     onChange(rows.with(index, { ...rows[index]!, ...changes }));
+
   return (
     <div class="produce-field">
       <div class="row">
@@ -155,6 +159,7 @@ function ReferenceRows({ type, rows, onChange }: ReferenceRowsProps): JSX.Elemen
           Add reference
         </button>
       </div>
+
       {rows.map(({ name, subject, version }, index) => (
         <div key={index} class="schema-reference">
           <input

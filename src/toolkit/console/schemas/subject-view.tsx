@@ -25,6 +25,7 @@ export function SubjectView({ subject }: { subject: string }): JSX.Element {
     stopsOn: isRegistryOff,
   });
   const close = (): void => setDialog(null);
+
   const actions = polled.data && (
     <>
       <button type="button" class="primary" onClick={() => setDialog('register')}>
@@ -35,6 +36,7 @@ export function SubjectView({ subject }: { subject: string }): JSX.Element {
       </button>
     </>
   );
+
   return (
     <Page title={subject} parent={{ title: 'Schemas', href: href(['schemas']) }} actions={actions}>
       <RegistryLoaded polled={polled}>
@@ -78,9 +80,11 @@ function VersionBrowser({ latest }: { latest: SchemaDetails }): JSX.Element {
   const version = wholeNumberIn(query.get('version')) ?? latest.version;
   const requested = wholeNumberIn(query.get('compare'));
   const compared = requested === version ? undefined : requested;
+
   const [shown, other] = [useVersion(latest, version), useVersion(latest, compared ?? latest.version)];
   const [deleting, setDeleting] = useState<number | null>(null);
   const newestFirst = versions.toReversed();
+
   return (
     <>
       <div class="row">
@@ -125,6 +129,7 @@ function VersionBrowser({ latest }: { latest: SchemaDetails }): JSX.Element {
           </>
         )}
       </div>
+
       <Loaded polled={shown}>
         {(details) =>
           details === null ? (

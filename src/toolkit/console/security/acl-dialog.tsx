@@ -34,13 +34,16 @@ export function AclDialog({ onClose }: { onClose: () => void }): JSX.Element {
   const isShortcut = form.access === 'producer' || form.access === 'consumer';
   const hasName = isShortcut || form.resourceType !== 'CLUSTER';
   const offered = ['ALL', ...OPERATIONS[form.resourceType]] as const;
+
   const toggle = (operation: Acl['operation']): void =>
     setChecked((last) => (last.includes(operation) ? last.filter((each) => each !== operation) : [...last, operation]));
+
   const add = async (): Promise<void> => {
     const operations = offered.filter((operation) => checked.includes(operation));
     const added = await call('addAcls', { acls: [ruleOf(form, operations)] });
     toast(`Added ${plural(added.length, 'ACL')}.`);
   };
+
   return (
     <Dialog title="Add ACLs" submitLabel="Add" onSubmit={add} onClose={onClose}>
       <div class="fields">
@@ -53,6 +56,7 @@ export function AclDialog({ onClose }: { onClose: () => void }): JSX.Element {
           </select>
         </Field>
       </div>
+
       <div class="fields">
         {isShortcut ? (
           <Field
@@ -84,6 +88,7 @@ export function AclDialog({ onClose }: { onClose: () => void }): JSX.Element {
           </Field>
         )}
       </div>
+
       {!isShortcut && (
         <fieldset class="acl-operations">
           <legend>Operations</legend>
@@ -95,6 +100,7 @@ export function AclDialog({ onClose }: { onClose: () => void }): JSX.Element {
           ))}
         </fieldset>
       )}
+
       <div class="fields">
         {hasName && (
           <Field

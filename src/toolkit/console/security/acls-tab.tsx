@@ -28,6 +28,7 @@ const COLUMNS: readonly Column<Acl>[] = [
 export function AclsTab(): JSX.Element {
   const [isAdding, setAdding] = useState(false);
   const polled = usePoll((signal) => call('listAcls', {}, signal), { everyMs: 3000, stopsOn: areAclsOff });
+
   if (areAclsOff(polled.error)) {
     return (
       <Empty title="This broker does not use ACLs">
@@ -38,6 +39,7 @@ export function AclsTab(): JSX.Element {
       </Empty>
     );
   }
+
   const actions = (matches: readonly Acl[]): JSX.Element => (
     <>
       {matches.length > 1 && (
@@ -50,6 +52,7 @@ export function AclsTab(): JSX.Element {
       </button>
     </>
   );
+
   return (
     <>
       <Permitted polled={polled} action="see ACLs" permission="Describe">

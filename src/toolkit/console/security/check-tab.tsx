@@ -20,14 +20,17 @@ export function CheckTab(): JSX.Element {
     value,
     onInput: (event) => setQuery({ [field]: event.currentTarget.value }),
   });
+
   const [principal, name = '', host] = ['principal', 'name', 'host'].map((field) => query.get(field)?.trim());
   const type = (Object.keys(OPERATIONS) as ResourceType[]).find((each) => each === query.get('type')) ?? 'TOPIC';
   const operation = OPERATIONS[type].find((each) => each === query.get('operation')) ?? OPERATIONS[type][0]!;
+
   const input =
     principal && (name || type === 'CLUSTER')
       ? { principal, operation, ...resourceOf(type, name), ...(host ? { host } : {}) }
       : null;
   const polled = usePreview(input, (asked, signal) => call('checkAcl', asked, signal));
+
   return (
     <>
       <div class="card padded fields">
@@ -53,6 +56,7 @@ export function CheckTab(): JSX.Element {
           <input placeholder="127.0.0.1" {...VERBATIM} {...bound('host')} />
         </Field>
       </div>
+
       <div class="acl-decision" aria-live="polite">
         {input === null ? (
           <Empty title="Enter a user and a resource">

@@ -16,9 +16,11 @@ export function QuotaDialog({ quota, onClose }: { quota?: ClientQuota; onClose: 
   );
   const [limits, boundLimit] = useForm(initial);
   const [form, bound] = useForm({ scope: 'user' as keyof typeof SCOPE_LABELS, user: '', clientId: '', ip: '' });
+
   const fields: EntityField[] = form.scope === 'both' ? ['user', 'clientId'] : [form.scope];
   const entity = quota ? entityOf(quota) : Object.fromEntries(fields.map((field) => [field, form[field].trim()]));
   const units = 'ip' in entity ? IP_LIMITS : CLIENT_LIMITS;
+
   const save = async (): Promise<void> => {
     // Only the changes are sent, so that an empty field cannot remove a limit that this form has not shown.
     const changed = Object.keys(units).filter((name) => limits[name] !== initial[name]);
@@ -28,6 +30,7 @@ export function QuotaDialog({ quota, onClose }: { quota?: ClientQuota; onClose: 
     await call('setQuotas', { ...entity, quotas });
     toast('Saved the quota.');
   };
+
   return (
     <Dialog
       title={quota ? `Quota of ${entityText(quota)}` : 'Add a quota'}

@@ -18,6 +18,7 @@ import { entityOf, entityText } from './quota-terms.ts';
 export function QuotasTab(): JSX.Element {
   const [edited, setEdited] = useState<{ quota?: ClientQuota } | null>(null);
   const polled = usePoll((signal) => call('listQuotas', {}, signal), { everyMs: 3000 });
+
   const columns: Column<ClientQuota>[] = [
     { title: 'Applies to', sortBy: entityText, cell: (quota) => <Text value={entityText(quota)} /> },
     { title: 'Limits per broker', cell: limitsOf },
@@ -31,11 +32,13 @@ export function QuotasTab(): JSX.Element {
       ),
     },
   ];
+
   const actions = (): JSX.Element => (
     <button type="button" class="primary" onClick={() => setEdited({})}>
       Add quota
     </button>
   );
+
   return (
     <>
       <Permitted polled={polled} action="see quotas" permission="DescribeConfigs">

@@ -20,6 +20,7 @@ export function UsersTab(): JSX.Element {
   const [edited, setEdited] = useState<ScramUser | null>(null);
   const polled = usePoll((signal) => call('listUsers', {}, signal), { everyMs: 3000 });
   const offersScram = broker.value?.saslMechanisms.some((mechanism) => mechanism.startsWith('SCRAM-'));
+
   const columns: Column<ScramUser>[] = [
     {
       title: 'User',
@@ -45,11 +46,13 @@ export function UsersTab(): JSX.Element {
       ),
     },
   ];
+
   const actions = (): JSX.Element => (
     <button type="button" class="primary" onClick={() => setAdding(true)}>
       Add user
     </button>
   );
+
   return (
     <Permitted polled={polled} action="see users" permission="Describe">
       {(users) => (

@@ -36,11 +36,13 @@ export function App(): JSX.Element {
   const route = useRoute();
   const index = useStore(broker);
   const [section = '', name] = route.segments;
+
   useEffect(() => void watchBroker(), []);
   useEffect(() => {
     addEventListener('keydown', focusSearch);
     return () => removeEventListener('keydown', focusSearch);
   }, []);
+
   return (
     <>
       <header class="top">
@@ -64,6 +66,7 @@ export function App(): JSX.Element {
         )}
         <ThemeChoice />
       </header>
+
       <main>
         <ConnectionNotice />
         {/* A restart may have replaced all data, so the view starts again with no offsets or history from before it. */}

@@ -27,16 +27,19 @@ export function TopicView({ topic }: { topic: string }): JSX.Element {
   const [isEmptying, setEmptying] = useState(false);
   // The list of records only follows the end of the log, so it has to start again when the topic is emptied.
   const [emptiedCount, setEmptiedCount] = useState(0);
+
   const [rates] = useState(() => new TopicRates());
   const polled = usePoll((signal) => statisticsOf(topic, rates, signal), { key: topic });
   const statistics = polled.data;
   const hasExisted = useRef(false);
   if (statistics) hasExisted.current = true;
+
   const current = TABS.find(({ tab }) => tab === query.get('tab')) ?? TABS[0];
   const tabs = TABS.map(({ title, tab }) => ({
     title,
     href: href(['topics', topic], { ...Object.fromEntries(query), tab }),
   }));
+
   const actions = statistics?.internal === false && (
     <>
       <button type="button" class="primary" onClick={() => setProducing(true)}>
@@ -50,6 +53,7 @@ export function TopicView({ topic }: { topic: string }): JSX.Element {
       </button>
     </>
   );
+
   return (
     <Page
       title={topic}

@@ -82,8 +82,10 @@ function TopicList({ topics }: { topics: readonly TopicRow[] }): JSX.Element {
   const { query } = useRoute();
   const filter = query.get('filter') ?? '';
   const showsInternal = query.has('internal');
+
   const part = filter.trim().toLowerCase();
   const rows = topics.filter(({ name, internal }) => (showsInternal || !internal) && name.toLowerCase().includes(part));
+
   return (
     <>
       <div class="row">
@@ -104,6 +106,7 @@ function TopicList({ topics }: { topics: readonly TopicRow[] }): JSX.Element {
         </label>
         {part !== '' && <span class="end muted">{formatCount(rows.length)} matching</span>}
       </div>
+
       {rows.length > 0 ? (
         <div class="topic-list">
           <Table label="Topics" columns={COLUMNS} rows={rows} keyOf={({ name }) => name} />

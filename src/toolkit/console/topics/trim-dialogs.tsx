@@ -43,12 +43,14 @@ export function TrimDialog({
     offset: '',
     time: localInputTime(),
   });
+
   const to = {
     offset: offset === '' ? null : { offset: Number(offset) },
     time: time === '' ? null : { timestamp: new Date(time).getTime() },
     latest: 'latest' as const,
   }[boundary];
   const input = to && { topic, to, ...(partition !== '' && { partition: Number(partition) }) };
+
   return (
     <DeletionDialog title={`Trim topic ${topic}?`} input={input} onClose={onClose}>
       <div class="fields">

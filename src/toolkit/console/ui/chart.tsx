@@ -41,6 +41,7 @@ export function Chart({ title, series, samples, format = formatCompact, isBytes 
   const area = useRef<HTMLDivElement>(null);
   const plot = useRef<uPlot | null>(null);
   const [pointedIndex, setPointedIndex] = useState<number | null>(null);
+
   useEffect(() => {
     const element = area.current!;
     const options = optionsOf(element, { seriesCount: series.length, format, isBytes, onPoint: setPointedIndex });
@@ -56,10 +57,12 @@ export function Chart({ title, series, samples, format = formatCompact, isBytes 
       created.destroy();
     };
   }, [series.length]);
+
   useEffect(() => {
     const lines = series.map((_, index) => samples.map(({ values }) => values[index] ?? null));
     plot.current?.setData([samples.map(({ timeMs }) => timeMs / 1000), ...lines]);
   }, [series.length, samples]);
+
   const pointed = pointedIndex === null ? undefined : samples[pointedIndex];
   const values = (pointed ?? samples.at(-1))?.values ?? [];
   return (
@@ -115,6 +118,7 @@ function optionsOf(element: HTMLElement, { seriesCount, format, isBytes, onPoint
     element.style.outlineColor = `var(${name})`;
     return getComputedStyle(element).outlineColor;
   };
+
   const axis: uPlot.Axis = { stroke: colour('--muted'), font: AXIS_FONT, gap: AXIS_GAP, ticks: { show: false } };
   const line = (index: number): uPlot.Series => ({
     stroke: colour(colourOf(index)),
@@ -122,6 +126,7 @@ function optionsOf(element: HTMLElement, { seriesCount, format, isBytes, onPoint
     dash: index < COLOURS ? [] : [4, 4],
     points: { show: false, filter: isolatedPoints, size: 5, fill: colour(colourOf(index)) },
   });
+
   return {
     width: element.clientWidth,
     height: HEIGHT,

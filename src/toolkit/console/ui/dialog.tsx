@@ -30,13 +30,16 @@ export interface DialogProps {
 export function Dialog(props: DialogProps): JSX.Element {
   const { title, submitLabel, isDestructive, startsOnCancel = false, actions, onSubmit, onClose, children } = props;
   const { isDisabled = false, preview } = props;
+
   const dialog = useRef<HTMLDialogElement>(null);
   const [isBusy, setBusy] = useState(false);
   const [failure, setFailure] = useState<{ error: Error; key: string | undefined } | null>(null);
   const submitError = failure?.key === preview?.key ? failure?.error : undefined;
   useLayoutEffect(() => dialog.current?.showModal(), []);
+
   // The browser returns the focus to the opener only if the dialog is closed before it is removed.
   const close = (): void => dialog.current?.close();
+
   const submit = async (event: Event): Promise<void> => {
     event.preventDefault();
     if (isBusy) return;
@@ -50,6 +53,7 @@ export function Dialog(props: DialogProps): JSX.Element {
       setBusy(false);
     }
   };
+
   return (
     <dialog ref={dialog} aria-label={title} onClose={onClose}>
       <form onSubmit={submit}>

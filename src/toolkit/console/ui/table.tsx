@@ -29,8 +29,10 @@ const naturalOrder = new Intl.Collator('en', { numeric: true });
 export function Table<Row>({ label, columns, rows, keyOf }: TableProps<Row>): JSX.Element {
   const [order, setOrder] = useState<{ title: string; sign: number } | null>(null);
   const [limit, setLimit] = useState(ROWS_PER_STEP);
+
   const sortBy = columns.find(({ title }) => title === order?.title)?.sortBy;
   const sorted = order && sortBy ? rows.toSorted((a, b) => order.sign * compare(sortBy(a), sortBy(b))) : rows;
+
   const classOf = ({ isNumeric, isMinor, title }: Column<Row>): string =>
     `${isNumeric || title === '' ? 'numeric' : ''} ${isMinor ? 'minor' : ''}`;
   const heading = (column: Column<Row>): JSX.Element => {
@@ -53,6 +55,7 @@ export function Table<Row>({ label, columns, rows, keyOf }: TableProps<Row>): JS
       </th>
     );
   };
+
   return (
     <div class="card table">
       <table aria-label={label}>

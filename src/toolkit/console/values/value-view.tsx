@@ -55,6 +55,7 @@ function Content({ stored, storedSize, decoded, columns, ...props }: ContentProp
   const binary = storedSize <= BINARY_BYTES_MAX ? props.binary : undefined;
   const [chosen, setChosen] = useState<Form | null>(null);
   const [steps, setSteps] = useState(1);
+
   const source = chosen === null || chosen === 'Decoded' ? decoded : undefined;
   const bytes = useMemo(() => (source ? new TextEncoder().encode(source.json) : stored), [source?.json, stored]);
   const size = source ? bytes.length : storedSize;
@@ -62,18 +63,22 @@ function Content({ stored, storedSize, decoded, columns, ...props }: ContentProp
   const text = useMemo(() => textOf(bytes, { isPrefix }), [bytes, isPrefix]);
   const mayBeJson = text !== null && !isPrefix && (source !== undefined || (!decoded && TREE_START.test(text)));
   const hasTree = useMemo(() => mayBeJson && size <= JSON_BYTES_MAX && isJson(text), [text, mayBeJson]);
+
   const structured: Form[] = decoded ? ['Decoded'] : hasTree ? ['JSON'] : [];
   const forms: Form[] = [...structured, 'Text', 'Hex'];
   const plain = text === null || looksBinary(text) ? 'Hex' : 'Text';
   const form = chosen !== null && forms.includes(chosen) ? chosen : (structured[0] ?? plain);
+
   const isTree = form === 'JSON' || (form === 'Decoded' && hasTree);
   const shown = isTree ? bytes : bytes.subarray(0, steps * STEP_BYTES[form]);
   const formatted = chosen === null && binary?.format !== undefined ? formatBinary(stored, binary.format) : null;
+
   const choose = (choice: Form): void => {
     setChosen(choice);
     setSteps(1);
   };
   const canCopy = !isPrefix && (form === 'Hex' ? size <= COPY_HEX_BYTES_MAX : text !== null);
+
   return (
     <div class="value-view">
       <div class="row">
@@ -108,6 +113,7 @@ function Content({ stored, storedSize, decoded, columns, ...props }: ContentProp
           )}
         </span>
       </div>
+
       {formatted !== null ? (
         <pre class="value-body">{formatted}</pre>
       ) : isTree ? (
