@@ -50,11 +50,13 @@ export const insightNodeOperations = (): NodeOperations => [
 export function brokerInsight(cluster: ClusterLinks, caller: Caller): BrokerInsight {
   const ask = <Args, Result>(nodeId: number, operation: NodeOperation<Args, Result>, args: Args) =>
     cluster.call(nodeId, operation, args, CALL_TIMEOUT_MS).catch(nullIfRefused);
+
   const eventsOf = async (filter: EventFilter): Promise<KafkaEvent[]> => {
     if (!cluster.home.permissionsOf(caller).allowsSilently('DESCRIBE', 'CLUSTER', CLUSTER_RESOURCE_NAME)) return [];
     const pages = await askAll(cluster, readEvents, { caller, filter, after: null, limit: null });
     return pages.flatMap((page) => page?.events ?? []).sort((a, b) => a.time - b.time);
   };
+
   return {
     lastSubscriptions: async (coordinator, ids) => (await ask(coordinator, lastSubscriptions, ids)) ?? [],
     async fullDisk(nodeId) {
@@ -80,6 +82,7 @@ export function brokerInsight(cluster: ClusterLinks, caller: Caller): BrokerInsi
       );
       return memberIds.every((id) => departed.has(id));
     },
+
     home: {
       isSuperUser: () => cluster.home.permissionsOf(caller) === SUPER_USER_PERMISSIONS,
       registryTopic: () => cluster.home.config.registry.topic,

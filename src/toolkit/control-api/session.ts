@@ -31,19 +31,23 @@ export async function inSession<T>(
   action: (session: Session) => Promise<T>,
 ): Promise<T> {
   const { clock, timer, random } = cluster.platform;
+
   const ended = new AbortController();
   // Every request in flight listens to the signal.
   setMaxListeners(0, ended.signal);
   const cancel = (): void => ended.abort(new TestkitError('OTTLA_NOT_RUNNING', 'The call was cancelled.'));
   const stop = (): void => ended.abort(cluster.stopped.reason);
+
   cluster.stopped.throwIfAborted();
   if (signal?.aborted === true) cancel();
   signal?.addEventListener('abort', cancel);
   cluster.stopped.addEventListener('abort', stop);
+
   // The owner can restart a broker even if all brokers are down, when there is no home broker.
   const permissions = (): Permissions =>
     caller === 'owner' ? SUPER_USER_PERMISSIONS : cluster.home.permissionsOf(caller);
   const waits = { clock, timer, signal: ended.signal };
+
   try {
     return await action({
       ...waits,

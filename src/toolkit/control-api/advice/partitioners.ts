@@ -31,6 +31,7 @@ export function* partitionerAdvice(
   const [partitionCount, otherCount] = new Set(sampled.map((each) => each.partitionCount));
   // Adding partitions moves keys even if all producers agree.
   if (partitionCount === undefined || otherCount !== undefined) return [];
+
   const producers: Producer[] = [];
   for (const [clientId, parts] of groupedBy(sampled, (each) => each.clientId)) {
     producers.push(
@@ -42,9 +43,11 @@ export function* partitionerAdvice(
     );
   }
   const writes = yield* writesByKey(producers);
+
   const standard = producers.find(({ hash }) => hash === 'murmur2');
   const place = ({ partition, offset }: KeyPlacement): string => `partition ${partition} (offset ${offset})`;
   const advice: Advice[] = [];
+
   for (const { clientId, keys, hash } of producers) {
     let evidence: string | undefined;
     for (const [key, own] of keys) {
@@ -64,6 +67,7 @@ export function* partitionerAdvice(
           `With murmur2, the key in ${place(own)} belongs in partition ${own.murmur2 % partitionCount}.`;
       }
     }
+
     if (evidence === undefined) continue;
     advice.push({
       kind: 'partitioners-disagree',
@@ -76,6 +80,7 @@ export function* partitionerAdvice(
       remedy: remedyFor('partitioners-disagree', identify(clientId)),
     });
   }
+
   return advice;
 }
 

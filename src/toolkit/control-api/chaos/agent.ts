@@ -53,22 +53,26 @@ class BrokerAgent implements Agent, FaultSource {
     const { handler, body, context } = request;
     // The CLI supplies a test's input, as the control API does.
     if (isOwnClient(context.connection.clientSoftwareName)) return null;
+
     const { clientId, group, topic } = this.#assignment;
     if (clientId !== null && clientId !== (context.clientId ?? '')) return null;
     const { groupId, memberId } = body as { groupId?: string; memberId?: string };
     if (groupId && ((group ?? groupId) !== groupId || !context.permissions.allowsSilently('READ', 'GROUP', groupId)))
       return null;
+
     const api = handler.request.name.replace(/Request$/, '');
     if (groupId && memberId && groupId.length + memberId.length <= NAME_LENGTH_MAX) {
       if (api !== 'TxnOffsetCommit') this.#memberConnections.add(context.connection);
       this.members.saw(groupId, memberId, context.connection);
     }
+
     if (!this.#apis.has(api)) return null;
     const subjects = subjectsOf(handler.request, body, this.node).filter(
       (each) => topic === null || (each.topic ?? topic) === topic,
     );
     const [subject] = subjects;
     if (subject === undefined || (subject.partition === undefined && /Produce|Fetch|Commit/.test(api))) return null;
+
     const sighting: Sighting = {
       ...subject,
       api,
@@ -79,6 +83,7 @@ class BrokerAgent implements Agent, FaultSource {
       position: api === 'OffsetCommit' ? positionOf(body as object as OffsetCommitRequest) : undefined,
     };
     if (Object.values(sighting).some((value) => String(value).length > NAME_LENGTH_MAX)) return null;
+
     const offsets = api.endsWith('OffsetCommit')
       ? offsetsOf(body as object as OffsetCommitRequest, this.node)
       : undefined;
@@ -88,6 +93,7 @@ class BrokerAgent implements Agent, FaultSource {
             this.node.image().topicsByName.has(name),
           )
         : undefined;
+
     return async () => {
       const skippable = this.#assignment.kinds.includes('crash')
         ? await skippablePartitions(this.node, sighting)

@@ -107,6 +107,7 @@ export async function startChaos(
     group = null,
     topic = null,
   } = input;
+
   const id = `c${home.nodeId}-${random.bytes(ID_BYTES).toString('hex')}`;
   const kinds = kindsOf(cluster, input);
   const run = new ChaosRun(
@@ -123,6 +124,7 @@ export async function startChaos(
     },
     { ...planOf(input, kinds), application },
   );
+
   const refuseIfRunning = (other: ChaosReport | undefined): void => {
     if (other?.state !== 'running' || other.id === id) return;
     const message = `Chaos is already running as ${other.id}, with seed ${other.seed}. Stop it first.`;
@@ -131,9 +133,11 @@ export async function startChaos(
   const directed = home.lasting(DirectedRuns);
   const previous = directed.runs.at(-1);
   refuseIfRunning(previous?.report());
+
   // The run is added before the other brokers are checked, so that two concurrent starts cannot both succeed.
   directed.add(run);
   home.lasting(ChaosUse).isUsed = true;
+
   try {
     const others = await callReachable(cluster, lastDirectedRun, null, CALL_TIMEOUT_MS);
     for (const other of others) refuseIfRunning(other);
@@ -147,6 +151,7 @@ export async function startChaos(
     directed.remove(run);
     throw error;
   }
+
   home.lasting(Direction).resume(home);
   return run.report();
 }

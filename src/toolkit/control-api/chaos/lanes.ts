@@ -29,10 +29,12 @@ export function allLanes(): Lane[] {
   const delay: Effect = { kind: 'delay' };
   const throttle: Effect = { kind: 'throttle', when: 'after' };
   const expiry: Effect = { kind: 'expire-member' };
+
   const crash = (api: string, when: 'before' | 'after'): Lane => {
     const effects: Effect[] = [{ kind: 'crash', when }];
     return { apis: [api], opening: effects, effects, pauseFactor: 10 };
   };
+
   // If two lanes are due for one request, the earlier lane gets it.
   return [
     crash('EndTxn', 'before'),

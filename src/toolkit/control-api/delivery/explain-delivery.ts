@@ -30,17 +30,21 @@ export async function explainDelivery(
   if (!permissions.allowsSilently('ALTER', 'CLUSTER', CLUSTER_RESOURCE_NAME)) {
     return { timelines: [], notes: ['The history of these records needs the Alter permission on the cluster.'] };
   }
+
   // The violation must be reported even if the brokers cannot be asked about it.
   const run = await latestRun(cluster).catch(nullIfRefused);
   if (run === null) return { timelines: [], notes: [] };
+
   const filter = { kind: ['rebalance', 'member-timed-out'], since: run.startTime } as const;
   const [histories, pages] = await Promise.all([
     askAll(cluster, readHistory, { runId: run.id, paths }),
     askAll(cluster, readEvents, { caller, filter, after: null, limit: null }),
   ]);
+
   const groupEvents = pages
     .flatMap((page) => page?.events ?? [])
     .filter(({ details }) => !hiddenCause || details['cause'] !== hiddenCause);
+
   const isVisible = ({ group, transaction }: Observation): boolean =>
     (group === undefined || permissions.allowsSilently('DESCRIBE', 'GROUP', group)) &&
     (transaction === undefined ||
@@ -50,6 +54,7 @@ export async function explainDelivery(
     const ends = await transactionEnds(cluster, observations);
     return timelineOf({ observations, ends, groupEvents, run, isLost: outputs.length === 0 });
   });
+
   const notes = [`Times count from the start of chaos with seed ${run.seed}. Nothing outside that run was recorded.`];
   notes.push(...(await reusedSequenceNotes(session)));
   if (histories.some((history) => history?.hasDropped)) {
@@ -59,6 +64,7 @@ export async function explainDelivery(
   if (isBrokerMissing || pages.some((page) => page?.dropped)) {
     notes.push('The history may be incomplete, because a broker has lost events or did not respond.');
   }
+
   return { timelines: await Promise.all(timelines), notes };
 }
 

@@ -51,6 +51,7 @@ export function attribute(
         members.has(memberId) ? [] : identity({ clientId, host: clientHost.slice(1) }),
       ),
   );
+
   const reads: Read[] = [];
   const possibleReads: Read[] = [];
   let sharedMs = 0;
@@ -74,6 +75,7 @@ export function attribute(
       else if (isOwn) reads.push(read);
     }
   }
+
   const last = reads.sort((a, b) => a.lastMs - b.lastMs).at(-1);
   // A group reads a partition on one connection at a time, so a second one belongs to a reader without a group.
   const isConcurrent = (read: Read): boolean =>
@@ -83,6 +85,7 @@ export function attribute(
     read.lastMs > last.firstMs &&
     last.lastMs - read.lastMs < CONCURRENT_MS;
   const isAmbiguous = sharedMs > (last?.lastMs ?? 0) || reads.some(isConcurrent);
+
   return {
     claims: allClaims.filter((claim) => claim.group === group),
     reads: isAmbiguous ? [] : reads,

@@ -111,6 +111,7 @@ export async function gatherEvidence(owner: Session): Promise<Evidence> {
     ]),
     signal,
   );
+
   const { topicsById } = cluster.home.image();
   const named = <Note extends Pick<Read, 'topicId' | 'partition'>>(note: Note): (Note & TopicPartition)[] => {
     const topic = topicsById.get(note.topicId)?.name;
@@ -120,8 +121,10 @@ export async function gatherEvidence(owner: Session): Promise<Evidence> {
   const held = assigned.flatMap(({ assignment, ...member }) =>
     assignment.flatMap(({ topic, partitions }) => partitions.map((partition) => ({ ...member, topic, partition }))),
   );
+
   const pauses = conditions.flatMap((each) => each?.pauses ?? []);
   const notes = brokers.flatMap(({ members }) => members).sort((a, b) => a.lastMs - b.lastMs);
+
   return {
     nowMs,
     completeFromMs:

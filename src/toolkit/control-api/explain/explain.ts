@@ -128,6 +128,7 @@ export async function examine(
   const positions: FetchPosition[] = [];
   const subjects: GroupCase[] = [];
   const completed = new Set<string>();
+
   const attempt = <T>(group: string | undefined, action: () => Promise<T>): Promise<T | undefined> =>
     client.retrying(action, deadlineMs - clock.monotonicMs()).catch((error: unknown) => {
       if (!(error instanceof TestkitError) || signal.aborted) throw error;
@@ -137,14 +138,17 @@ export async function examine(
       findings.push({ cause: 'unknown', problem: false, message, ...remedy, ...(group !== undefined && { group }) });
       return undefined;
     });
+
   const ids =
     named ??
     ranked ??
     mostRecentFirst(inquiry, (await attempt(undefined, () => listGroups(client)))?.map(({ id }) => id) ?? []);
+
   const events = await unresolvedEvents(inquiry);
   const unclaimed = new Set(
     events.filter((event) => precedesJoin(event) && (named === null || event.group === undefined)),
   );
+
   const budget = timeSlices(inquiry.owner);
   let mayLackClient = named === null;
   const examined = ids.slice(0, GROUPS_MAX);
@@ -167,9 +171,11 @@ export async function examine(
       }
     });
   }
+
   const groupless = named === null ? await attempt(undefined, () => grouplessFindings(inquiry)) : [];
   findings.push(...(groupless ?? []).filter((each) => !findings.some((other) => isSameRefusal(each, other))));
   if (mayLackClient) findings.unshift(...eventFindings([...unclaimed]));
+
   // A full disk may be why there is no group, and it stops producers even if it stores no group.
   if (!findings.some(({ cause }) => cause === 'disk-full'))
     findings.unshift(...(evidence.fullDisks ?? []).map(fullDisk));
@@ -177,6 +183,7 @@ export async function examine(
     const message = `Only the ${GROUPS_MAX} most recently active of ${ids.length} groups were examined.`;
     findings.unshift({ cause: 'unknown', problem: false, message, remedy: 'Name the group.' });
   }
+
   const failures = await producerFailures(inquiry);
   return {
     findings: withFailures(findings, { failures, subjects, isNamed: named !== null }),

@@ -33,12 +33,14 @@ export async function caseOf(inquiry: Inquiry, id: string, events: readonly Kafk
   const { client } = owner;
   const group = await findGroup(client, id);
   const members = new Map(group?.members.map((member) => [member.memberId, member]));
+
   const callers = evidence.members.get(id) ?? [];
   const notes = callers.filter(({ memberId }) => memberId !== '');
   const history = evidence.history.filter((event) => event.group === id);
   const leftMs = new Map(
     history.flatMap(({ kind, details, time }) => (kind === 'member-left' ? [[details['member'], time]] : [])),
   );
+
   const newestMs = highest(notes, ({ firstMs }) => firstMs);
   const latest = notes.filter(
     ({ memberId, lastMs }) => members.has(memberId) || (leftMs.get(memberId) ?? lastMs + SAME_RUN_MS) >= newestMs,
@@ -46,17 +48,20 @@ export async function caseOf(inquiry: Inquiry, id: string, events: readonly Kafk
   const staying = latest.filter((note) => members.has(note.memberId) || !hasMoved(inquiry, note));
   const isSuperseded = members.size === 0 && latest.length > 0 && staying.length === 0;
   const lastRun = isSuperseded ? latest : staying;
+
   const claims = evidence.claimsByGroup.get(id) ?? [];
   const isManual = !group?.protocolType;
   const subscribed = new Set(
     group?.subscribedTopics?.size ? group.subscribedTopics : lastRun.flatMap(({ topics }) => topics ?? []),
   );
   if (isManual) for (const { topic } of claims) subscribed.add(topic);
+
   const address = group ?? (subscribed.size === 0 ? null : await withoutMembers(owner, id));
   // Without a protocol type, `lagOf` uses these topics even if the members have left.
   const lag =
     address &&
     (await lagOf(subscribed.size === 0 ? address : { ...address, protocolType: '', subscribedTopics: subscribed }));
+
   const claimed = new Set(claims.map(partitionName));
   const read = (lag?.partitions ?? []).filter((each) =>
     isManual
@@ -65,11 +70,13 @@ export async function caseOf(inquiry: Inquiry, id: string, events: readonly Kafk
   );
   const allTopics = new Set([...subscribed, ...read.map(({ topic }) => topic)]);
   const topics = new Set([...allTopics].filter((topic) => mayDescribe('TOPIC', topic)).sort());
+
   const startOf = (each: GroupPartition): number => lag?.ranges.get(partitionName(each))?.startOffset ?? 0;
   const resets = new Map<string, ReadonlyMap<number, number> | undefined>();
   for (const topic of new Set(read.flatMap((each) => (startOf(each) > 0 ? each.topic : [])))) {
     resets.set(topic, await client.insight?.home?.resetOffsets(topic));
   }
+
   const { topicsByName } = owner.cluster.home.image();
   const steps = mapInSteps(
     read.filter(({ topic }) => topics.has(topic)),
@@ -101,6 +108,7 @@ export async function caseOf(inquiry: Inquiry, id: string, events: readonly Kafk
     },
   );
   const partitions = await runTimeSliced(steps, timeSlices(owner));
+
   const clientIds = new Set(
     [...members.values(), ...[...callers, ...claims].map((note) => note.client)].map(({ clientId }) => clientId),
   );
@@ -108,10 +116,12 @@ export async function caseOf(inquiry: Inquiry, id: string, events: readonly Kafk
   const otherGroups = (): string[] =>
     [...evidence.members.keys()].filter((other) => other !== id && mayDescribe('GROUP', other));
   const stored = topicsByName.get(GROUP_METADATA_TOPIC)?.partitions.get(owner.cluster.home.groups.partitionFor(id));
+
   const own = new Set(read);
   const unread = largestLagFirst(lag?.partitions ?? [])
     .filter((each) => !own.has(each) && topics.has(each.topic) && (each.endOffset ?? 0) > startOf(each))
     .map(({ topic, partition }) => ({ topic, partition }));
+
   const subject: GroupCase = {
     id,
     title: `Group ${quoted(id)}`,
@@ -153,6 +163,7 @@ export async function caseOf(inquiry: Inquiry, id: string, events: readonly Kafk
     ),
     pauses: evidence.pauses,
   };
+
   return {
     ...subject,
     events: events.filter((event) => isAbout(subject, event)),

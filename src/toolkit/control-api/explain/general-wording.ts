@@ -113,6 +113,7 @@ export function rebalanceRepeat({ title, nowMs }: GroupCase, { partition, offset
 export function progress(subject: GroupCase, state: Progress): Finding {
   if (state === 'unknown') return unknown(subject);
   if (typeof state !== 'string') return unknown({ ...subject, title: `${subject.title} otherwise`, partitions: state });
+
   const { title, members, partitions, topics, unread = [] } = subject;
   if (state === 'no-topics') {
     return {
@@ -123,6 +124,7 @@ export function progress(subject: GroupCase, state: Progress): Finding {
         'Check its pattern, and that it subscribes before it starts. If the topic is newer than the subscription, restart the consumer.',
     };
   }
+
   const details = [
     isShared(subject)
       ? `its ${membersPhrase(members)} share the records`
@@ -131,6 +133,7 @@ export function progress(subject: GroupCase, state: Progress): Finding {
     possibleSkipClause(subject),
   ];
   const names = listed(topics, quoted);
+
   if (state === 'no-records') {
     return {
       cause: 'caught-up',
@@ -140,6 +143,7 @@ export function progress(subject: GroupCase, state: Progress): Finding {
         "Produce new records. If the earlier ones should still be there, check the topic's retention and cleanup policy.",
     };
   }
+
   if (state === 'only-markers') {
     const transactional = new Set(partitions.flatMap(({ topic, skipsTransaction }) => (skipsTransaction ? topic : [])));
     return {
@@ -152,6 +156,7 @@ export function progress(subject: GroupCase, state: Progress): Finding {
       remedy: 'Check that the producer commits its transactions.',
     };
   }
+
   const when = subject.progressMs > 0 ? ` (last ${sinceCommit(subject)} ago)` : '';
   if (state === 'caught-up-after-repeat') {
     const message = sentence(`${title} has now committed everything in ${names}${when}`, ...details);

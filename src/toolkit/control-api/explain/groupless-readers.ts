@@ -27,22 +27,26 @@ type NamedRead = Read & TopicPartition;
 export async function grouplessFindings(inquiry: Inquiry): Promise<Finding[]> {
   const { caller, owner, evidence, mayDescribe } = inquiry;
   if (!caller.permissions().allowsSilently('DESCRIBE', 'CLUSTER', CLUSTER_RESOURCE_NAME)) return [];
+
   const newestFirst = readsWithoutGroup(evidence)
     // A client that reconnects at the end of the log has not skipped what it read before.
     .flatMap((all) => (all.slice(0, -1).some((read) => read.deliveredMs > 0) ? [] : all.at(-1)!))
     .filter(({ topic }) => mayDescribe('TOPIC', topic))
     .sort((a, b) => b.lastMs - a.lastMs);
   const readers = groupedBy(newestFirst, ({ topic, client }) => `${topic} ${identity(client)}`);
+
   const findings: Finding[] = [];
   for (const reads of [...readers.values()].slice(0, READERS_MAX)) {
     const { topic, client } = reads[0]!;
     const title = `A consumer without a group (${clientAt(client)})`;
+
     const { located } = await locate(owner.client, [topic]);
     const ranges = await logRanges(owner.client, located);
     const filled = located.filter((each) => {
       const range = ranges.get(partitionName(each));
       return range !== undefined && range.endOffset > range.startOffset;
     });
+
     const isFetched = (each: TopicPartition): boolean =>
       (evidence.reads.get(partitionName(each)) ?? []).some((read) => identity(read.client) === identity(client));
     const skipped = reads.reduce((sum, read) => {
@@ -50,10 +54,12 @@ export async function grouplessFindings(inquiry: Inquiry): Promise<Finding[]> {
       const startOffset = ranges.get(partitionName(read))?.startOffset ?? read.latestOffset;
       return sum + (hasGoneBack ? 0 : Math.max(0, read.latestOffset - startOffset));
     }, 0);
+
     const missing = reads
       .filter((read) => !hasRecovered(read, [read]))
       .flatMap((read) => missingOffsetOf(read, ranges.get(partitionName(read))) ?? []);
     if (missing.length > 0) findings.push(missingOffset({ title }, missing[0]!));
+
     if (skipped > 0) {
       findings.push({
         cause: 'started-at-latest',
@@ -81,6 +87,7 @@ export async function grouplessFindings(inquiry: Inquiry): Promise<Finding[]> {
       findings.push({ cause: 'empty-topic', problem: false, message, remedy: renameRemedy(similar), topic });
     }
   }
+
   return findings;
 }
 

@@ -52,10 +52,12 @@ export function* unassigned(subject: GroupCase): Iterable<Unassigned> {
   const { group, members, lastRun, partitions, history, events, existingTopics } = subject;
   if (group?.type !== 'classic' || (members.length > 0 && group.state !== 'Stable')) return;
   if (subject.isSuperseded) return;
+
   const known = lastRun.filter(({ topics, assignedMs }) => topics !== null && assignedMs > 0);
   const byTopic = groupedBy(partitions, ({ topic }) => topic);
   for (const topic of existingTopics) {
     if (!byTopic.has(topic) && !known.some(({ topics }) => topics!.includes(topic))) continue;
+
     const isLive = members.length > 0 && byTopic.has(topic);
     const present = isLive ? members.flatMap(({ memberId }) => noteOf(subject, memberId) ?? []) : known;
     const subscriber = present.find(({ topics }) => topics?.includes(topic));
@@ -64,12 +66,14 @@ export function* unassigned(subject: GroupCase): Iterable<Unassigned> {
       memberId === null ? !mustAssign : noteOf(subject, memberId)?.topics?.includes(topic) === false,
     );
     if (isLive ? orphans.length === 0 : known.some(({ heldTopics }) => heldTopics.includes(topic))) continue;
+
     const count = isLive ? orphans.length : null;
     const isLate = history.some((event) => event.kind === 'partitions-unassigned' && event.topic === topic);
     // A leader that may not describe a topic assigns none of its partitions.
     const isDenied = events.some(
       (event) => event.kind === 'access-denied' && event.details['api'] === 'Metadata' && event.topic === topic,
     );
+
     // Only the assignor of kafkajs is known to ignore the subscriptions of other members.
     if (subscriber && other && (!isLate || subscriber.assignor === 'RoundRobinAssigner')) {
       yield {
@@ -312,14 +316,17 @@ function overrunOf(
   const successors = notes.filter(
     ({ connectionId, joinedMs }) => connectionId === note.connectionId && joinedMs >= note.joinedMs,
   );
+
   if (kind === 'member-timed-out') {
     const isAbandoned = successors.some((other) => other !== note && other.firstMs < time);
     return setting !== undefined && details['cause'] !== 'disconnected' && openUntilMs(note.fate) > time && !isAbandoned
       ? 'certain'
       : null;
   }
+
   if (typeof details['reason'] === 'string')
     return /poll (timeout|interval)|max.poll/i.test(details['reason']) ? 'certain' : null;
+
   // Most libraries leave without a reason, and join again at the next poll.
   const busyFromMs = time - POLL_INTERVAL_SHARE * note.pollIntervalMs;
   const joinedMs =
@@ -330,6 +337,7 @@ function overrunOf(
     possibleReads.some(({ deliveredMs, firstMs }) => deliveredMs >= joinedMs && firstMs < time),
   );
   if (note.pollIntervalMs <= 0 || joinedMs > busyFromMs || !hadRecords) return null;
+
   const claims = partitions
     .flatMap((each) => each.claims)
     .filter(({ client }) => client.clientId === note.client.clientId);
@@ -338,6 +346,7 @@ function overrunOf(
     openUntilMs(note.fate) > time
   )
     return 'certain';
+
   if (!successors.some((other) => other.joinedMs >= time)) return overrunBeforeExit(subject, note, time);
   const wasBusy = partitions.some(
     ({ lag, reads }) =>

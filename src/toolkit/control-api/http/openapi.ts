@@ -22,6 +22,7 @@ const WARNING = 'Says why the result may be incomplete, as when a filter failed 
 export function openApiDocument(): object {
   const named = { FaultRule: inputValidator(OPERATIONS.addFault) };
   const outputs: Record<OperationName, object | null> = OUTPUTS satisfies TrueOutputs;
+
   // JSON Schema cannot express checks that are functions. Leaving them out only makes a schema more permissive.
   const config = {
     target: 'draft-2020-12',
@@ -40,6 +41,7 @@ export function openApiDocument(): object {
     const { $schema, $defs, ...converted } = toJsonSchema(schema, { ...config, definitions: named });
     return converted;
   };
+
   const paths: Record<string, Record<string, object>> = {
     [API_ROOT]: {
       get: {
@@ -49,6 +51,7 @@ export function openApiDocument(): object {
       },
     },
   };
+
   for (const [name, route] of allRoutes()) {
     const input = convert(inputValidator(OPERATIONS[name]));
     const body =
@@ -72,6 +75,7 @@ export function openApiDocument(): object {
       },
     };
   }
+
   return {
     openapi: '3.1.0',
     info: { title: 'Ottla', version, description: DESCRIPTION },

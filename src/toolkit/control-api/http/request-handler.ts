@@ -147,9 +147,11 @@ export class RequestHandler implements ExchangeHandler {
     const scheme = usesTls(peer.securityProtocol) ? 'https' : 'http';
     assertSameSite(request, { scheme, hostNames: this.#hostNames });
     const caller = await access.callerOf(exchange);
+
     const [, typedPath = '', search = ''] = /^([^?]*)(.*)$/s.exec(request.url ?? '') ?? [];
     const path = typedPath.startsWith('/api/') ? typedPath.replace(/\/$/, '') : typedPath;
     const method = request.method === 'HEAD' ? 'GET' : (request.method ?? '');
+
     const document = this.#documents.get(path);
     if (document !== undefined) {
       if (method !== 'GET') throw wrongMethod(method, path, ['GET']);
@@ -167,14 +169,17 @@ export class RequestHandler implements ExchangeHandler {
       });
       return send(response, 200, body, headers);
     }
+
     const match = matchRoute(method, path);
     assertJsonType(request);
     assertAccess(access.permissionsOf(caller), match);
+
     const query = queryOf(search);
     const interrupted = access.interruptionOf?.(exchange) ?? exchange.interrupted;
     if (match.name === 'events' && wantsEventStream(request)) {
       return this.#streams.during(() => this.#follow({ ...exchange, interrupted }, inputOfQuery(match, query), caller));
     }
+
     const capacity = match.route.waits ? this.#waits : this.#calls;
     // A change that is in flight at shutdown may finish, like a Kafka request.
     const signal = match.route.waits ? interrupted : exchange.disconnected;

@@ -31,8 +31,10 @@ export async function flowClients(
   const [brokers, list] = await Promise.all([askAll(owner.cluster, readHabits, null), listClients(owner)]);
   const habits: Habit[] = brokers.flatMap((broker) => broker?.habits ?? []);
   const { topicsById } = owner.cluster.home.image();
+
   const connected = new Set(list.clients.map(({ clientId }) => clientId));
   const groupIds = new Set(groups.map(({ summary }) => summary.id));
+
   const members = groups.flatMap(({ summary: { id }, membership }) =>
     [
       ...(membership?.members ?? []),
@@ -46,6 +48,7 @@ export async function flowClients(
     if (DEFAULT_CLIENT_ID.test(clientId)) return wroteInTransaction && committed.size === 1 ? [...committed] : [];
     return [...new Set([...committed, ...(membersByService.get(serviceOf(clientId)) ?? []).map(({ id }) => id)])];
   };
+
   const writes = habits.flatMap((habit) => {
     const topic = topicsById.get(habit.topicId)?.name ?? '';
     return habit.wrote && topics.has(topic) ? { habit, topic, library: knownLibrary(habit) } : [];
@@ -56,6 +59,7 @@ export async function flowClients(
     ({ habit: { clientId, wroteInTransaction }, library }) =>
       `${library} ${wroteInTransaction && DEFAULT_CLIENT_ID.test(clientId)} ${clientId}`,
   );
+
   const reads = readsWithoutGroup(evidence)
     .flatMap((all) => all.findLast(({ fate, topic }) => fate.closedBy === null && topics.has(topic)) ?? [])
     .map(({ client, topic, fetchedLikeKafkaGo }) => ({
@@ -64,6 +68,7 @@ export async function flowClients(
       library: knownLibrary({ ...client, fetchedLikeKafkaGo }),
     }));
   const byReader = groupedBy(reads, ({ clientId, library }) => `${library} ${clientId}`);
+
   const producers = [...byProducer.values()].map((all): FlowClient => {
     const { habit, library } = all[0]!;
     const { clientId } = habit;
@@ -78,10 +83,12 @@ export async function flowClients(
         .sort(),
     };
   });
+
   const readers = [...byReader.values()].map((all): FlowClient => {
     const { clientId, library } = all[0]!;
     return { clientId, library, topics: namesOf(all), connected: true, groups: [] };
   });
+
   return {
     producers: bounded(producers),
     readers: bounded(readers),

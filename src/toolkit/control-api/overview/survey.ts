@@ -40,6 +40,7 @@ export async function survey({ owner, mayDescribe }: Inquiry): Promise<Survey> {
     if (nodeId !== null) failedBrokers.add(nodeId);
     return [];
   };
+
   const [allGroups, writes] = await Promise.all([
     listGroupsWithCoordinators(client, tolerate),
     lastWrites(cluster, null),
@@ -50,6 +51,7 @@ export async function survey({ owner, mayDescribe }: Inquiry): Promise<Survey> {
       ({ summary: a }, { summary: b }) =>
         Number(a.state === 'Empty') - Number(b.state === 'Empty') || (a.id < b.id ? -1 : 1),
     );
+
   const budget = timeSlices(owner);
   const groups: DescribedGroup[] = [];
   // The offsets are read before the ends of the logs, so that the lag is never too low.
@@ -58,6 +60,7 @@ export async function survey({ owner, mayDescribe }: Inquiry): Promise<Survey> {
     groups.push(...(await describeAll(client, coordinator, summaries).catch((error) => tolerate(coordinator, error))));
     if (budget.isSpent()) await budget.nextIteration();
   }
+
   const { topicsByName } = cluster.home.image();
   const writeTimes = new Map(
     [...writes].map(([name, all]) => [name, all.reduce((latest, { timeMs }) => Math.max(latest, timeMs), 0)]),
@@ -69,6 +72,7 @@ export async function survey({ owner, mayDescribe }: Inquiry): Promise<Survey> {
     .sort((a, b) => Number(isInternalTopic(a)) - Number(isInternalTopic(b)) || timeOf(b) - timeOf(a));
   const newest = existing.slice(0, NEWEST_TOPICS).filter((name) => timeOf(name) > 0);
   const topics = [...new Set([...newest, ...groups.flatMap(topicsOf).filter(isVisible), ...existing])];
+
   const { located } = await locate(
     client,
     topics.slice(0, TOPICS_MAX).filter((name) => topicsByName.has(name)),
@@ -79,6 +83,7 @@ export async function survey({ owner, mayDescribe }: Inquiry): Promise<Survey> {
     ),
   );
   const logs = logsByTopic(located, new Map(ranges.flatMap((ofLeader) => [...ofLeader])));
+
   // If this fails, the lag only counts some transaction markers.
   await findCaughtUpOffsets(owner, groups, logs).catch((error) => tolerate(null, error));
   return { groups, omittedGroups: listed.length - groups.length, topics, logs, writeTimes, failedBrokers };

@@ -62,6 +62,7 @@ export function sendHttp(
   const { address, tls, timer } = target;
   const { method, path, body, timeoutMs, signal, responseBytesMax = Number.POSITIVE_INFINITY } = call;
   const waitsForContinue = body !== undefined && target.isForeign !== true;
+
   return new Promise((resolve) => {
     const request = unmockedRequest(tls !== undefined, {
       ...address,
@@ -74,6 +75,7 @@ export function sendHttp(
         servername: literalAddress(address.host) === null ? address.host : '',
       }),
     });
+
     let phase: HttpFailure['phase'] = 'connecting';
     let isSettled = false;
     const limit = (limitMs: number) =>
@@ -81,6 +83,7 @@ export function sendHttp(
         fail(Object.assign(new Error(`no response within ${limitMs} ms`), { code: 'ETIMEDOUT' })),
       );
     let deadline = limit(ACCEPT_TIMEOUT_MS);
+
     const settle = (result: HttpResponse | HttpFailure): void => {
       isSettled = true;
       deadline.cancel();
@@ -90,12 +93,14 @@ export function sendHttp(
     };
     const fail = (error: Error): void => settle({ error, phase });
     const abort = (): void => fail(new Error('the call was cancelled'));
+
     const sent = (): void => {
       if (isSettled) return;
       phase = 'sent';
       deadline.cancel();
       deadline = limit(timeoutMs);
     };
+
     signal?.addEventListener('abort', abort);
     stalled?.then(
       () => {
@@ -104,6 +109,7 @@ export function sendHttp(
       },
       () => undefined,
     );
+
     request.on('error', fail);
     request.on('socket', (socket) => {
       if (tls !== undefined) explainRefusal(socket, tls.context);
@@ -115,6 +121,7 @@ export function sendHttp(
         if (!waitsForContinue) sent();
       });
     });
+
     request.on('response', (response) => {
       const warning = response.headers[WARNING_HEADER];
       if (typeof warning === 'string' && target.isForeign !== true) (target.warn ?? warnCaller)(warning);
@@ -130,6 +137,7 @@ export function sendHttp(
         settle({ status: response.statusCode ?? 0, body: Buffer.concat(chunks), headers: response.headers }),
       );
     });
+
     if (!waitsForContinue) request.end(body);
     else {
       request.once('continue', () => {

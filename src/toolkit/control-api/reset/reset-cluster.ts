@@ -44,12 +44,14 @@ export async function resetCluster(session: Session, input: Input<'reset'>): Pro
   const links = session.cluster;
   assertResetEnabled(links.home);
   if (schemas) assertRegistryOn(links.home);
+
   const registryTopic = links.home.config.registry.topic;
   const keepTopics = topicsToKeep([registryTopic, ...(input.keepTopics ?? [])]);
   let keptTopics: string[] | undefined;
   let restoresSchemas = schemas;
   const found = await findSnapshot(links, id);
   if (found === undefined && id !== STARTUP_ID) throw unknownSnapshot(id);
+
   // This comes first, because chaos may be restarting a broker.
   const [endsChaos] = await Promise.all([
     hasUsedChaos(links),
@@ -58,6 +60,7 @@ export async function resetCluster(session: Session, input: Input<'reset'>): Pro
   if (endsChaos) await resetChaos(session);
   await resetKdc(links);
   await resetLogins(links);
+
   // The reset has a session of its own. It is completed even if its caller goes away, and it needs no further ACLs.
   await inSession({ cluster: links, caller: 'owner' }, (own) =>
     whileHeld(own, { action: 'reset the cluster', removesFaults: true, endsChaos, keepTopics }, async (cluster) => {
@@ -69,15 +72,18 @@ export async function resetCluster(session: Session, input: Input<'reset'>): Pro
           cluster.home.image().topicsByName.has(name) ||
           (name === registryTopic && !snapshot.topics.some((topic) => topic.name === name)),
       );
+
       const startup = id === STARTUP_ID ? cluster.home.startup() : undefined;
       const hasSchemas = (startup?.schemaEntries?.length ?? 0) > 0 || startup?.schemaExport !== undefined;
       // The seeds return with the ids of the startup's schemas, which a new registry would give to other schemas.
       restoresSchemas ||= hasSchemas && !cluster.home.image().topicsByName.has(registryTopic);
+
       const isRegistryKept = keptTopics.includes(registryTopic);
       // The subjects come first if they can, so that a registry that is read-only fails the reset before it deletes records.
       if (restoresSchemas && isRegistryKept) await restoreSchemas(own, snapshot, startup);
       await restore(own, cluster, snapshot, { snapshotId: id, deleteTopics, keptTopics });
       if (restoresSchemas && !isRegistryKept) await restoreSchemas(own, snapshot, startup);
+
       await callReachable(links, clearEvidence, null);
       report(cluster.home, session, id);
     }),

@@ -45,12 +45,15 @@ export function linkSchemas<T extends StartupSchema>(schemas: readonly T[], root
   const entries = schemas.map((given, index) => ({ given, index, ...outlineOf(given.type, given.schema) }));
   const byName = indexed(entries, namesOf);
   const bySubject = indexed(entries, ({ given }) => [given.subject]);
+
   const started = new Set<T>();
   const done = new Map<T, LinkedSchema<T>>();
+
   const visit = (entry: Entry<T>): void => {
     const { given, index } = entry;
     if (started.has(given)) return;
     started.add(given);
+
     const { subject, type, references = [] } = given;
     const versions = bySubject.get(subject)!;
     const nextIndex = versions.find((each) => each.index > index)?.index ?? entries.length;
@@ -58,6 +61,7 @@ export function linkSchemas<T extends StartupSchema>(schemas: readonly T[], root
     for (const reference of references) {
       if (reference.subject !== subject) bySubject.get(reference.subject)?.forEach(visit);
     }
+
     const linked: LinkedSchema<T> = { given, links: new Map() };
     const subjects = new Set(references.map((each) => each.subject));
     for (const [name, spellings] of entry.used) {
@@ -71,6 +75,7 @@ export function linkSchemas<T extends StartupSchema>(schemas: readonly T[], root
       if (matches === undefined) continue;
       // One Avro reference brings all the types that its schema defines.
       if (type === 'AVRO' && matches.some((each) => subjects.has(each.given.subject))) continue;
+
       const before = (end: number) => matches.findLast((each) => each.index < end);
       const target = bestInFolder(linked, name, matches) ?? before(index) ?? before(nextIndex) ?? matches[0]!;
       visit(target);
@@ -79,8 +84,10 @@ export function linkSchemas<T extends StartupSchema>(schemas: readonly T[], root
       else
         linked.cycle = `It and ${nameOf(target.given)} depend on each other, which a registry cannot store. Merge them.`;
     }
+
     done.set(given, linked);
   };
+
   const wanted = new Set(roots);
   entries.filter(({ given }) => wanted.has(given)).forEach(visit);
   return [...done.values()];

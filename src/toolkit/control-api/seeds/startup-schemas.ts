@@ -44,11 +44,13 @@ export async function applySchemas(
   if (content.schemaExport) await loadExport(session, content.schemaExport, logger);
   for (const { subject, id } of content.schemaExport?.latest ?? []) ids.set(subject, id);
   const exported = content.schemaExport && content.schemas?.length ? new ExportedNames(content.schemaExport) : null;
+
   const schemas: StartupSchema[] = [];
   const versions: RegisteredSchema[] = [];
   const all = content.schemas ?? [];
   const ordered = linkSchemas(all.filter(({ skipped }) => skipped === undefined));
   const report = new FolderReport(all, ordered);
+
   for (const linked of ordered) {
     if (!report.admits(linked)) continue;
     const { given, links, cycle } = linked;
@@ -58,19 +60,23 @@ export async function applySchemas(
       ...Array.from(links, ([name, used]) => ({ name, subject: used.subject, version: earlier.get(used)!.version })),
       ...(exported?.referencesOf(given, links) ?? []),
     ];
+
     const advice = cycle ?? 'To use a shared schema, give it too, or a folder that has it (--schema-dir or schemaDir).';
     const registered = await registerSchema(session, { ...given, references })
       .catch((error) => report.refuse(linked, error))
       .catch(rejectWith(`schemas/${subject}`, source, ` ${advice}`));
     if (!registered) continue;
+
     earlier.set(given, registered);
     versions.push(registered);
     ids.set(subject, registered.id);
     schemas.push({ ...given, references: registered.references });
     logger.info('the schema is registered', { subject, version: registered.version, id: registered.id });
   }
+
   report.finish(logger);
   await warnOfLaterVersions(session, versions, logger);
+
   const seeds: Seed[] = [];
   for (const seed of content.seeds ?? []) {
     seeds.push(
@@ -79,6 +85,7 @@ export async function applySchemas(
       ),
     );
   }
+
   return { schemas, schemaEntries: await startupEntries(session, versions), seeds };
 }
 
