@@ -72,6 +72,7 @@ class Decoder {
   #value(type: AvroType, depth: number): string {
     if (--this.#valuesLeft < 0) throw new ValueError('', 'has too many values that take no bytes, such as nulls');
     const input = this.#in;
+
     switch (type.kind) {
       case 'string':
         return this.#text(input.size(), 'utf8');

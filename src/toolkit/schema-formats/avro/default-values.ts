@@ -67,6 +67,7 @@ export class DefaultChecker {
 
   #isValid(type: AvroType, value: Json | undefined, depth: number): boolean {
     this.#work.spend(1, depth);
+
     switch (type.kind) {
       case 'null':
         return value === null;

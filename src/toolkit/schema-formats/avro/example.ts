@@ -5,10 +5,12 @@ import { decodeValue } from './decode-value.ts';
 /** Writes a small payload and decodes it, so that unions and logical types get the form that the encoder reads. */
 export function avroExample(root: AvroType): string | undefined {
   let count = 0;
+
   // Each character is one byte, and a length or an index is stored doubled.
   const payloadOf = (type: AvroType, parents: readonly AvroType[]): string | undefined => {
     if (++count > EXAMPLE_VALUES_MAX || parents.length > DEPTH_MAX || parents.includes(type)) return undefined;
     const inner = (child: AvroType): string | undefined => payloadOf(child, [...parents, type]);
+
     switch (type.kind) {
       case 'record': {
         let payload = '';
@@ -45,6 +47,7 @@ export function avroExample(root: AvroType): string | undefined {
         return '\0'.repeat({ null: 0, boolean: 1, int: 1, long: 1, enum: 1, float: 4, double: 8 }[type.kind]);
     }
   };
+
   const payload = payloadOf(root, []);
   return payload === undefined ? undefined : decodeValue(root, Buffer.from(payload, 'latin1'));
 }

@@ -25,6 +25,7 @@ export function draftOf(uri: string): Draft | undefined {
 /** Returns undefined if the draft has no such keyword. */
 export function formOf(keyword: string, draft: Draft): Form | undefined {
   const since = (first: Draft, form: Form) => (draft >= first ? form : undefined);
+
   switch (keyword) {
     case 'id':
       return draft === 4 ? 'uri' : undefined;
@@ -123,6 +124,7 @@ export function isSchema(value: Json | undefined): value is boolean | Map<string
 /** Returns null if the value has the form, and otherwise what it must be. Subschemas are checked when they are read. */
 export function expectation(form: Form, value: Json): string | null {
   const unless = (isValid: boolean, expected: string) => (isValid ? null : expected);
+
   switch (form) {
     case 'any':
     case 'schema':

@@ -70,6 +70,7 @@ function enumeration(name: string, values: string): string {
 function declarations(): Record<string, string> {
   const wrappers = ['Double', 'Float', 'Int64', 'UInt64', 'Int32', 'UInt32', 'Bool', 'String', 'Bytes'];
   const metaTargets = { File: 'file', Message: 'message', Field: 'field', Enum: 'enum', EnumValue: 'enum_value' };
+
   return {
     'google/protobuf/any': message('Any', 'string type_url, bytes value'),
     'google/protobuf/duration': message('Duration', 'int64 seconds, int32 nanos'),
