@@ -43,12 +43,14 @@ export class RegistryState {
   replay(record: TopicRecord): void {
     const change = readRecord(record);
     if (change === null || record.key === null) return;
+
     const read = record.key;
     const update = <Value>(values: Map<string, Value>, name: string, key: string, value: Value | null) => {
       this.#noteKey(key, value === null ? null : read, values.has(name));
       if (value === null) values.delete(name);
       else values.set(name, value);
     };
+
     switch (change.kind) {
       case 'version': {
         const old = this.version(change.subject, change.version);

@@ -97,6 +97,7 @@ export class Election {
   async #join(coordinator: number): Promise<Term> {
     const timeoutMs = REBALANCE_TIMEOUT_MS + REQUEST_TIMEOUT_MS;
     if (this.#memberId === '') await this.#assertUniqueUrl(coordinator);
+
     const metadata = candidateBytes(this.#candidate);
     const { body: joined } = await this.#client.send(
       coordinator,
@@ -113,6 +114,7 @@ export class Election {
         },
       },
     );
+
     const { errorCode, memberId, members } = joined;
     const error = errorName(errorCode);
     if (error === 'NONE' || error === 'MEMBER_ID_REQUIRED') this.#memberId = memberId;
@@ -126,6 +128,7 @@ export class Election {
       throw new RebalanceError(this.#name);
     }
     assertSuccess(`join ${this.#name}`, { errorCode, errorMessage: JOIN_ADVICE[error] ?? null });
+
     this.#generationId = joined.generationId;
     const assignments = elect(members, this.#writerId);
     const { body: synced } = await this.#client.send(
@@ -134,6 +137,7 @@ export class Election {
       { timeoutMs, body: { ...this.#identity, protocolType: PROTOCOL_TYPE, protocolName: PROTOCOL_NAME, assignments } },
     );
     assertSuccess(`join ${this.#name}`, synced);
+
     const named = electedIn(synced.assignment);
     // A read-only instance never writes, whatever the group's leader says of it.
     const elected = named.memberId === memberId && !this.#candidate.isEligible ? NO_WRITER : named;
