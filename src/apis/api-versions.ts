@@ -59,6 +59,7 @@ export function apiVersionsHandler(
         context.connection.clientSoftwareName = clientSoftwareName;
         context.connection.clientSoftwareVersion = clientSoftwareVersion;
       }
+
       // The request that precedes a SASL login is not compared, as in Apache Kafka. Clients send another after the login.
       const broker = context.connection.loginPhase === undefined ? services.broker : undefined;
       if (
@@ -68,6 +69,7 @@ export function apiVersionsHandler(
       ) {
         return { errorCode: errorCode('REBOOTSTRAP_REQUIRED') };
       }
+
       const features = services.features();
       const supported = [...features.supported].filter(([, levels]) => context.apiVersion >= 4 || levels.min > 0);
       const finalized = [...features.finalized].filter(([, level]) => level > 0);

@@ -40,6 +40,7 @@ export function createPartitionsHandler(services: {
         errorCode: errorCode('INVALID_REQUEST'),
         errorMessage: 'The request lists this topic more than once. List it once.',
       }));
+
       const valid = request.topics.filter(({ name }) => !duplicates.has(name));
       const { allowed: topics, denied } = splitByAccess(
         context.permissions,
@@ -50,6 +51,7 @@ export function createPartitionsHandler(services: {
       );
       for (const { name } of denied)
         results.push({ name, errorCode: errorCode('TOPIC_AUTHORIZATION_FAILED'), errorMessage: null });
+
       if (topics.length > 0) {
         const { timeoutMs, validateOnly } = request;
         const mutationQuota = services.quotas.mutations(context, context.apiVersion >= firstVersionWithStrictQuota);
@@ -60,6 +62,7 @@ export function createPartitionsHandler(services: {
           results.push({ name, errorCode: errorCode(error), errorMessage: message });
         }
       }
+
       return { results };
     },
     failed: (request, error, message) => ({

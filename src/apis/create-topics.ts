@@ -40,12 +40,14 @@ export function createTopicsHandler(services: {
         if (seen.has(name)) duplicates.add(name);
         seen.add(name);
       }
+
       const { permissions } = context;
       const valid = request.topics.filter(({ name }) => !duplicates.has(name) && name !== CLUSTER_METADATA_TOPIC);
       // The Create permission on the cluster is sufficient, even if an ACL denies Create on the topic.
       const { allowed: topics, denied } = holdsOnCluster(permissions, 'CREATE')
         ? { allowed: valid, denied: [] }
         : splitByAccess(permissions, 'CREATE', 'TOPIC', valid, ({ name }) => name);
+
       const results: CreatableTopicResult[] = [];
       if (topics.length > 0) {
         const { timeoutMs, validateOnly } = request;
@@ -56,6 +58,7 @@ export function createTopicsHandler(services: {
         }
         context.usage.throttleTimeMs = mutationQuota.throttleTimeMs();
       }
+
       for (const name of duplicates) {
         results.push(invalidRequest(name, 'The request lists this topic more than once. List it once.'));
       }
@@ -67,6 +70,7 @@ export function createTopicsHandler(services: {
         const { error, message } = denialOf('CREATE', 'TOPIC');
         results.push({ name, errorCode: errorCode(error), errorMessage: message });
       }
+
       return { topics: results };
     },
     failed: (request, error, message) => ({

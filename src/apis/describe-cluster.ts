@@ -37,6 +37,7 @@ export function describeClusterHandler(services: {
             : `DescribeCluster does not support endpoint type ${request.endpointType}.`,
         };
       }
+
       const brokers: ResponseBroker[] = [];
       for (const broker of metadata.image.brokers.values()) {
         if (broker.fenced && !request.includeFencedBrokers) continue;
@@ -51,6 +52,7 @@ export function describeClusterHandler(services: {
           isFenced: broker.fenced,
         });
       }
+
       const controllerId = controllerIdForClients(metadata);
       return {
         clusterId: metadata.clusterId,

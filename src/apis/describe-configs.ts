@@ -123,18 +123,21 @@ function describe(services: DescribeConfigsServices, resource: Resource, request
       if (!configs.topicExists(name)) return failure(resource, 'UNKNOWN_TOPIC_OR_PARTITION', '');
       return success(resource, request, topicEntries(brokerConfig, configs.topicConfigs(name)));
     }
+
     case configResourceType.BROKER: {
       if (name === '') return success(resource, request, clusterDefaultEntries(brokerConfig));
       const problem = otherBrokerProblem(services, name);
       if (problem !== null) return failure(resource, 'INVALID_REQUEST', problem);
       return success(resource, request, brokerEntries(brokerConfig));
     }
+
     case configResourceType.BROKER_LOGGER: {
       if (name === '') return failure(resource, 'INVALID_REQUEST', 'Set the resource name to a broker id.');
       const problem = otherBrokerProblem(services, name);
       if (problem !== null) return failure(resource, 'INVALID_REQUEST', problem);
       return loggers(resource, services.loggers);
     }
+
     case configResourceType.CLIENT_METRICS:
       if (name === '') {
         return failure(
@@ -151,6 +154,7 @@ function describe(services: DescribeConfigsServices, resource: Resource, request
             source !== configSource.DEFAULT || brokerConfig.node.emulated?.listsClientMetricsDefaults !== false,
         ),
       );
+
     default:
       if (name === '') return failure(resource, 'INVALID_REQUEST', 'Set the resource name to a group id.');
       return success(resource, request, groupEntries(brokerConfig, configs.groupConfigs(name)));

@@ -44,6 +44,7 @@ export function describeControllersHandler(services: {
             'Clients can connect to a controller only from metadata.version 3.7-IV0 on. Use bootstrap.servers instead.',
         };
       }
+
       if (request.endpointType !== CONTROLLER_ENDPOINT) {
         const isBroker = request.endpointType === BROKER_ENDPOINT;
         const error = isBroker ? 'MISMATCHED_ENDPOINT_TYPE' : 'UNSUPPORTED_ENDPOINT_TYPE';
@@ -55,6 +56,7 @@ export function describeControllersHandler(services: {
             : `DescribeCluster does not support endpoint type ${request.endpointType}.`,
         };
       }
+
       const brokers = [...controllers.image.controllers.values()].flatMap(({ controllerId, listeners }) => {
         const endpoint = listeners.find(({ name }) => name === context.connection.listenerName);
         return endpoint === undefined ? [] : [{ brokerId: controllerId, host: endpoint.host, port: endpoint.port }];

@@ -41,8 +41,10 @@ export function describeQuorumHandler(
           'DescribeQuorum supports only the partition of the metadata log.',
         );
       }
+
       const view = quorum.describe();
       if (view === null) return partitionErrors(request, 'NOT_LEADER_OR_FOLLOWER');
+
       const stateOf = (replica: ReplicaView) => ({
         replicaId: replica.replica.replicaId,
         ...(apiVersion >= 2 ? { replicaDirectoryId: replica.replica.directoryId } : {}),

@@ -48,10 +48,12 @@ export function describeTopicPartitionsHandler(
       const names = selectNames(request, image);
       const limit = Math.max(Math.min(limits.maxRequestPartitionSizeLimit, request.responsePartitionLimit), 1);
       const requestsAll = request.topics.length === 0;
+
       const topics: ResponseTopic[] = [];
       const denied: ResponseTopic[] = [];
       const page = (nextCursor: Response['nextCursor'] = null) => ({ topics: topics.concat(denied), nextCursor });
       let remaining = limit;
+
       for (const name of names) {
         // Authorization is checked first, so that the cursor never names a topic that the client may not describe.
         if (requestsAll && !permissions.allowsSilently('DESCRIBE', 'TOPIC', name)) continue;
@@ -60,12 +62,14 @@ export function describeTopicPartitionsHandler(
           continue;
         }
         if (remaining === 0) return page({ topicName: name, partitionIndex: 0 });
+
         const topicAuthorizedOperations = authorizedOperations(permissions, 'TOPIC', name);
         const topic = image.topicsByName.get(name);
         if (topic === undefined) {
           if (!requestsAll) topics.push({ ...describeMissing(name), topicAuthorizedOperations });
           continue;
         }
+
         const start = request.cursor?.topicName === name ? request.cursor.partitionIndex : 0;
         const end = Math.min(topic.partitions.size, start + remaining);
         const partitions = describePartitions(topic, { start, end }, image, context.connection.listenerName);

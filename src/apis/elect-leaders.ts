@@ -29,6 +29,7 @@ export function electLeadersHandler(services: {
           `Election type ${electionType} is not supported. Use a preferred or an unclean election.`,
         );
       }
+
       const results = await services.clusterController.electLeaders({ election, topicPartitions, timeoutMs });
       return {
         replicaElectionResults: results.map(({ topic, partitions }) => ({
@@ -41,6 +42,7 @@ export function electLeadersHandler(services: {
         })),
       };
     },
+
     failed: ({ topicPartitions }, error, message, { apiVersion }) => ({
       // Version 0 has no top-level error code.
       ...(apiVersion === 0 ? {} : { errorCode: errorCode(error) }),

@@ -244,6 +244,7 @@ export function createApiTable(services: ApiServices): ApiTable {
   // Metadata, DescribeTopicPartitions and FindCoordinator direct clients to leaders, which must be ready for them.
   const { openedMetadata: metadata, timeBudget, autoTopicCreation, limits } = services;
   const { coordinators, internalTopics, newLeaders } = services;
+
   const table: ApiTable = apiTableOf([
     apiOf(metadataHandler({ metadata, autoTopicCreation, timeBudget, sparedClients: services.sparedClients })),
     apiOf(
@@ -263,6 +264,7 @@ export function createApiTable(services: ApiServices): ApiTable {
     lazyApi(describeClusterRequest, () => describeClusterHandler(services)),
     lazyApi(listConfigResourcesRequest, () => listConfigResourcesHandler(services)),
     lazyApi(describeTopicPartitionsRequest, () => describeTopicPartitionsHandler({ metadata, limits })),
+
     apiOf(produceHandler(services)),
     apiOf(fetchHandler(services)),
     lazyApi(shareFetchRequest, () => shareFetchHandler(services)),
@@ -271,6 +273,7 @@ export function createApiTable(services: ApiServices): ApiTable {
     lazyApi(deleteRecordsRequest, () => deleteRecordsHandler(services)),
     lazyApi(offsetForLeaderEpochRequest, () => offsetForLeaderEpochHandler(services)),
     apiOf(initProducerIdHandler(services)),
+
     lazyApi(describeConfigsRequest, () => describeConfigsHandler(services)),
     lazyApi(alterConfigsRequest, () => alterConfigsHandler(services)),
     lazyApi(incrementalAlterConfigsRequest, () => incrementalAlterConfigsHandler(services)),
@@ -280,6 +283,7 @@ export function createApiTable(services: ApiServices): ApiTable {
     lazyApi(alterUserScramCredentialsRequest, () =>
       forwarded(alterUserScramCredentialsHandler(services), services.forwarding),
     ),
+
     lazyApi(saslHandshakeRequest, () => saslHandshakeHandler),
     lazyApi(saslAuthenticateRequest, () => saslAuthenticateHandler),
     lazyApi(describeAclsRequest, () => describeAclsHandler(services)),
@@ -303,6 +307,7 @@ export function createApiTable(services: ApiServices): ApiTable {
       ),
     ),
     lazyApi(describeDelegationTokenRequest, () => describeDelegationTokenHandler(services)),
+
     lazyApi(findCoordinatorRequest, () =>
       findCoordinatorHandler({ metadata, coordinators, internalTopics, newLeaders, timeBudget }),
     ),
@@ -316,6 +321,7 @@ export function createApiTable(services: ApiServices): ApiTable {
     lazyApi(listGroupsRequest, () => listGroupsHandler(services)),
     lazyApi(deleteGroupsRequest, () => deleteGroupsHandler(services)),
     lazyApi(offsetDeleteRequest, () => offsetDeleteHandler(services)),
+
     lazyApi(addPartitionsToTxnRequest, () => addPartitionsToTxnHandler(services)),
     lazyApi(addOffsetsToTxnRequest, () => addOffsetsToTxnHandler(services)),
     lazyApi(endTxnRequest, () => endTxnHandler(services)),
@@ -324,6 +330,7 @@ export function createApiTable(services: ApiServices): ApiTable {
     lazyApi(describeProducersRequest, () => describeProducersHandler(services)),
     lazyApi(describeTransactionsRequest, () => describeTransactionsHandler(services)),
     lazyApi(listTransactionsRequest, () => listTransactionsHandler(services)),
+
     lazyApi(consumerGroupHeartbeatRequest, () => consumerGroupHeartbeatHandler(services)),
     lazyApi(consumerGroupDescribeRequest, () => consumerGroupDescribeHandler(services)),
     lazyApi(streamsGroupHeartbeatRequest, () => streamsGroupHeartbeatHandler(services)),
@@ -334,6 +341,7 @@ export function createApiTable(services: ApiServices): ApiTable {
     lazyApi(describeShareGroupOffsetsRequest, () => describeShareGroupOffsetsHandler(services)),
     lazyApi(alterShareGroupOffsetsRequest, () => alterShareGroupOffsetsHandler(services)),
     lazyApi(deleteShareGroupOffsetsRequest, () => deleteShareGroupOffsetsHandler(services)),
+
     lazyApi(updateFeaturesRequest, () => forwarded(updateFeaturesHandler(services), services.forwarding)),
     lazyApi(describeQuorumRequest, () => forwarded(describeQuorumHandler(services), services.forwarding)),
     lazyApi(addRaftVoterRequest, () => forwarded(addRaftVoterHandler(services), services.forwarding)),
@@ -347,19 +355,23 @@ export function createApiTable(services: ApiServices): ApiTable {
     lazyApi(alterPartitionReassignmentsRequest, () =>
       forwarded(alterPartitionReassignmentsHandler(services), services.forwarding),
     ),
+
     ...(telemetry === null
       ? []
       : [
           lazyApi(getTelemetrySubscriptionsRequest, () => getTelemetrySubscriptionsHandler({ telemetry })),
           lazyApi(pushTelemetryRequest, () => pushTelemetryHandler({ telemetry })),
         ]),
+
     lazyApi(describeLogDirsRequest, () => describeLogDirsHandler(services)),
     lazyApi(alterReplicaLogDirsRequest, () => alterReplicaLogDirsHandler(services)),
+
     lazyApi(initializeShareGroupStateRequest, () => initializeShareGroupStateHandler(services)),
     lazyApi(readShareGroupStateRequest, () => readShareGroupStateHandler(services)),
     lazyApi(writeShareGroupStateRequest, () => writeShareGroupStateHandler(services)),
     lazyApi(deleteShareGroupStateRequest, () => deleteShareGroupStateHandler(services)),
     lazyApi(readShareGroupStateSummaryRequest, () => readShareGroupStateSummaryHandler(services)),
   ]);
+
   return table;
 }

@@ -67,12 +67,14 @@ const DENIED = errorCode('TOPIC_AUTHORIZATION_FAILED');
 
 export function metadataHandler(services: MetadataServices): Handler<typeof metadataRequest, typeof metadataResponse> {
   const { metadata, autoTopicCreation, timeBudget } = services;
+
   const respond = (
     request: MetadataRequest,
     context: RequestContext,
     requested: RequestedTopics,
   ): Response | Promise<Response> =>
     runTimeSliced(context.usage.charged(respondInSteps(request, requested, context, metadata)), timeBudget);
+
   const createAndRespond = async (request: MetadataRequest, context: RequestContext, requested: RequestedTopics) => {
     const { creatable, justDeleted } = requested;
     const refused = creatable.length === 0 ? new Set<string>() : await autoTopicCreation.create(creatable, context);
@@ -81,10 +83,12 @@ export function metadataHandler(services: MetadataServices): Handler<typeof meta
     if (justDeleted.length > 0) void autoTopicCreation.create(justDeleted, context);
     return response;
   };
+
   const serve = (request: MetadataRequest, context: RequestContext, requested: RequestedTopics) =>
     requested.creatable.length + requested.justDeleted.length === 0
       ? respond(request, context, requested)
       : createAndRespond(request, context, requested);
+
   return {
     request: metadataRequest,
     response: metadataResponse,

@@ -96,6 +96,7 @@ async function fetchGroup(
   const { apiVersion, permissions } = context;
   if (!permissions.allows('DESCRIBE', 'GROUP', group.groupId))
     return failedGroup(group, 'GROUP_AUTHORIZATION_FAILED', apiVersion);
+
   const { image } = services.metadata;
   const useTopicIds = apiVersion >= firstVersionWithTopicIds;
   const refused: ResponseTopics[number][] = [];
@@ -110,6 +111,7 @@ async function fetchGroup(
       topics.push({ name, topicId, partitions: topic.partitionIndexes });
     else refused.push(failedTopic(topic, 'TOPIC_AUTHORIZATION_FAILED'));
   }
+
   const result = await services.groups.fetchOffsets({
     groupId: group.groupId,
     memberId: group.memberId,
@@ -118,6 +120,7 @@ async function fetchGroup(
     requireStable,
   });
   if (result.error !== 'NONE') return failedGroup(group, result.error, apiVersion);
+
   const topicResults: ResponseTopics[number][] = [];
   const visible =
     group.topics === null ? visibleItems(permissions, 'TOPIC', result.topics, ({ name }) => name) : result.topics;

@@ -152,6 +152,7 @@ async function fetch(
     const exists = topic?.partitions.has(partition.partition) === true;
     if (exists) services.shares.sessions.markKnown(session, partition);
     if (name !== null && !isAllowed.has(name)) isAllowed.set(name, context.permissions.allows('READ', 'TOPIC', name));
+
     let error: ErrorName = 'NONE';
     if (name === null) error = 'UNKNOWN_TOPIC_ID';
     else if (!isAllowed.get(name)) error = 'TOPIC_AUTHORIZATION_FAILED';
@@ -160,6 +161,7 @@ async function fetch(
     if (error === 'NONE') partitions.push(partition);
     else failed.push(emptyResult(partition, error));
   }
+
   const { maxRecords, batchSize } = request;
   if (maxRecords <= 0 || request.maxBytes <= 0) return failed;
   // One batch is always returned, so even the smallest quota lets the consumer make progress.
@@ -167,6 +169,7 @@ async function fetch(
   const maxBytes = Math.min(request.maxBytes, services.fetchMaxBytes(), quotaBytes);
   const minBytes = Math.min(request.minBytes, maxBytes);
   const mode = ACQUIRE_MODES[request.shareAcquireMode]!;
+
   const fetched = await services.shares.fetch({
     session,
     partitions,
@@ -203,11 +206,13 @@ function respond(
     bytes += fetched.records.length;
     listed.set(partition.key, { topicId: partition.topicId, partition: partition.partition, fetched });
   }
+
   for (const acknowledged of outcome.acknowledged) {
     const { topicId, partition } = acknowledged;
     const key = keyOf(acknowledged);
     listed.set(key, { topicId, partition, ...listed.get(key), acknowledged });
   }
+
   context.usage.throttleTimeMs = quotas.chargeFetched(context, bytes);
   const leaders = new CurrentLeaders(metadata, context.connection);
   const responses = byTopic(listed.values(), (item) => {

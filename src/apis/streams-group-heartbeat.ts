@@ -51,6 +51,7 @@ export function streamsGroupHeartbeatHandler(
           'Streams groups are disabled unless group.coordinator.rebalance.protocols has streams and streams.version is 1.',
         );
       }
+
       if (topology !== null) {
         const tooLarge = checkTopologySize(topology);
         if (tooLarge !== null) throw new KafkaError(tooLarge.error, tooLarge.message);
@@ -61,10 +62,12 @@ export function streamsGroupHeartbeatHandler(
           return { errorCode: errorCode('TOPIC_AUTHORIZATION_FAILED') };
         }
       }
+
       const result = await services.streamsHeartbeats.heartbeat(request, groupClientOf(context));
       const { heartbeatIntervalMs } = config.settingsOf(groupId);
       const missing = { groupId, topics: result.missingTopics, status: result.status, heartbeatIntervalMs };
       const status = services.streamsTopics.create(missing, context);
+
       return {
         errorCode: errorCode(result.error),
         errorMessage: result.errorMessage,

@@ -32,6 +32,7 @@ export function updateFeaturesHandler(services: {
           { name: feature, level: maxVersionLevel, upgradeType: upgradeTypes[upgradeType] ?? 'unknown' },
         ]),
       );
+
       const { error, message } = await services.clusterController.updateFeatures({
         updates: [...updates.values()],
         validateOnly,
@@ -40,6 +41,7 @@ export function updateFeaturesHandler(services: {
         const errorMessage = `No feature was updated. ${message}`;
         return { errorCode: errorCode(error), errorMessage };
       }
+
       // In v0 and v1, a successful per-feature result has the error message "NONE" rather than null.
       return {
         errorMessage: null,
@@ -48,6 +50,7 @@ export function updateFeaturesHandler(services: {
           : { results: featureUpdates.map(({ feature }) => ({ feature, errorMessage: 'NONE' })) }),
       };
     },
+
     failed: ({ featureUpdates }, error, message, { apiVersion }) => ({
       errorCode: errorCode(error),
       errorMessage: message,

@@ -85,6 +85,7 @@ function isFromDifference(setting: string | undefined, config: Partial<TopicConf
 function explain({ result, records }: RejectedBatch, partition: Partition | null): Explanation {
   const { error, recordErrors, rewrittenSize } = result;
   const config = partition?.log.config;
+
   const oversized = (message: string, setting: string, limit: number | undefined): Explanation => {
     const size =
       rewrittenSize === undefined
@@ -96,12 +97,14 @@ function explain({ result, records }: RejectedBatch, partition: Partition | null
       details: { bytes: rewrittenSize ?? records?.length, setting, limit },
     };
   };
+
   // A batch can have both keyless records and invalid timestamps. The error code then refers to the timestamps.
   const cause =
     recordErrors.find(({ setting }) => (setting === 'cleanup.policy') !== (error === 'INVALID_TIMESTAMP')) ??
     recordErrors[0];
   const reason = cause?.message ?? result.message ?? result.reason ?? null;
   const setting = isFromDifference(cause?.setting, config) ? 'message.timestamp.difference.max.ms' : cause?.setting;
+
   if (error === 'MESSAGE_TOO_LARGE') {
     return oversized('records rejected: the batch is too large', 'max.message.bytes', config?.maxMessageBytes);
   }
@@ -134,6 +137,7 @@ function explain({ result, records }: RejectedBatch, partition: Partition | null
     const what = 'the topic or partition does not exist';
     return { message: `records rejected: ${what}`, why: text` because ${what}` };
   }
+
   const known = reason === null ? meaningOf(error) : null;
   return {
     message: 'records rejected',

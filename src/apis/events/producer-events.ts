@@ -33,6 +33,7 @@ export function producerObservers(services: ProducerEventServices): (readonly [n
       if (transactionalId === null) return;
       const error = errorName(errorCode);
       reportIfFenced(services, { ...request, transactionalId }, error, client);
+
       if (error !== 'INVALID_TRANSACTION_TIMEOUT') return;
       const setting = 'transaction.max.timeout.ms';
       const message = 'producer rejected: its transaction timeout is out of range';
@@ -40,6 +41,7 @@ export function producerObservers(services: ProducerEventServices): (readonly [n
       const details = { requested, setting, limit };
       events.report(rejectionEvent({ message, predicate, error, subject: { transactionalId }, details }, client));
     }),
+
     observerOf(addPartitionsToTxnRequest, addPartitionsToTxnResponse, (request, response, client) => {
       // Only producers use these fields. A broker that verifies a batch reports the fencing itself.
       const errorCode = response.resultsByTopicV3AndBelow?.[0]?.resultsByPartition?.[0]?.partitionErrorCode ?? 0;
@@ -50,14 +52,17 @@ export function producerObservers(services: ProducerEventServices): (readonly [n
       };
       reportIfRefused(services, producer, errorName(errorCode), client);
     }),
+
     observerOf(addOffsetsToTxnRequest, addOffsetsToTxnResponse, (request, { errorCode = 0 }, client) =>
       reportIfRefused(services, request, errorName(errorCode), client),
     ),
+
     observerOf(endTxnRequest, endTxnResponse, (request, { errorCode = 0 }, client) => {
       const { transactionalId, committed } = request;
       const error = errorName(errorCode);
       if (error === 'NONE' && !committed) reportAbort(events, transactionalId, client);
       reportIfRefused(services, request, error, client);
+
       if (!isFencing(error)) return;
       // Flink commits a transaction again after a restore, and nothing is lost if that fails.
       if (committed && services.transactions.explainStaleProducer(request).cause === 'committed') return;

@@ -71,6 +71,7 @@ interface Details {
 export function rejectionObservers(services: RejectionServices): (readonly [number, ResponseObserver])[] {
   const { events, groups, limitOf } = services;
   const limit = (setting: LimitSetting) => ({ setting, limit: limitOf(setting) });
+
   const joinRejected = (group: string, error: ErrorName, explanation: Explanation | null, client: Client): void => {
     if (explanation === null) return;
     const [why, details] = explanation;
@@ -79,6 +80,7 @@ export function rejectionObservers(services: RejectionServices): (readonly [numb
       rejectionEvent({ message: `member rejected: ${why}`, predicate, error, subject: { group }, details }, client),
     );
   };
+
   const heartbeatOf =
     (type: 'consumer' | 'share' | 'streams') =>
     (request: HeartbeatRequest, response: HeartbeatResponse, client: Client) => {
@@ -90,6 +92,7 @@ export function rejectionObservers(services: RejectionServices): (readonly [numb
           : explainHeartbeat(error, response.errorMessage, request);
       joinRejected(request.groupId, error, explanation, client);
     };
+
   const offsetsCommitted = (
     { groupId: group }: { readonly groupId: string },
     { topics = [] }: InputOf<typeof offsetCommitResponse> | InputOf<typeof txnOffsetCommitResponse>,
@@ -103,6 +106,7 @@ export function rejectionObservers(services: RejectionServices): (readonly [numb
     const predicate = text`could not commit an offset of group ${groupName(group)} because its metadata is too large${factsOf(details)}`;
     events.report(rejectionEvent({ message, predicate, error, subject: { group }, details }, client));
   };
+
   const configsAltered = (
     { validateOnly }: { readonly validateOnly: boolean },
     { responses = [] }: InputOf<typeof alterConfigsResponse>,
@@ -113,6 +117,7 @@ export function rejectionObservers(services: RejectionServices): (readonly [numb
       const error = errorName(errorCode);
       if (error !== 'INVALID_CONFIG' && error !== 'INVALID_REQUEST' && error !== 'POLICY_VIOLATION') continue;
       if (!mayReportItem(client)) return;
+
       const message = 'configuration change rejected';
       const resourceType =
         type === configResourceType.TOPIC ? 'TOPIC' : type === configResourceType.GROUP ? 'GROUP' : null;
@@ -125,6 +130,7 @@ export function rejectionObservers(services: RejectionServices): (readonly [numb
       events.report(rejectionEvent({ message, predicate, error, subject: { resource }, details }, client));
     }
   };
+
   return [
     observerOf(joinGroupRequest, joinGroupResponse, (request, { errorCode = 0 }, client) => {
       const error = errorName(errorCode);
@@ -154,14 +160,17 @@ export function rejectionObservers(services: RejectionServices): (readonly [numb
       };
       joinRejected(request.groupId, error, explain(), client);
     }),
+
     observerOf(consumerGroupHeartbeatRequest, consumerGroupHeartbeatResponse, heartbeatOf('consumer')),
     observerOf(shareGroupHeartbeatRequest, shareGroupHeartbeatResponse, heartbeatOf('share')),
     observerOf(streamsGroupHeartbeatRequest, streamsGroupHeartbeatResponse, heartbeatOf('streams')),
+
     observerOf(offsetCommitRequest, offsetCommitResponse, offsetsCommitted),
     observerOf(txnOffsetCommitRequest, txnOffsetCommitResponse, (request, response, client) => {
       offsetsCommitted(request, response, client);
       reportIfRefused(services, request, errorName(response.topics?.[0]?.partitions?.[0]?.errorCode ?? 0), client);
     }),
+
     observerOf(saslHandshakeRequest, saslHandshakeResponse, ({ mechanism }, _response, client) => {
       const protocol = client.connection.securityProtocol;
       const isRepeat = protocol.startsWith('SASL_');
@@ -174,6 +183,7 @@ export function rejectionObservers(services: RejectionServices): (readonly [numb
         rejectionEvent({ message, predicate, error: 'ILLEGAL_SASL_STATE', subject: { mechanism }, details }, client),
       );
     }),
+
     observerOf(alterConfigsRequest, alterConfigsResponse, configsAltered),
     observerOf(incrementalAlterConfigsRequest, incrementalAlterConfigsResponse, configsAltered),
   ];

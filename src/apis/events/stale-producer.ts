@@ -18,6 +18,7 @@ export function explainStale(stale: StaleProducer, error: ErrorName): StaleExpla
     const currentEpoch = 'currentEpoch' in stale ? stale.currentEpoch : undefined;
     return { why, details: { cause: stale.cause, currentEpoch, ...details } };
   };
+
   switch (stale.cause) {
     case 'timeout':
       return explained(text`its transaction exceeded its ${TIMEOUT} of ${stale.limitMs} ms`, {

@@ -148,14 +148,17 @@ export function noteResults(
     if (read === undefined) continue;
     const { records, error, logStartOffset, highWatermark } = results[index]!;
     const { offset } = read;
+
     read.isWaiting = false;
     if (read.firstLogStartOffset < 0) read.firstLogStartOffset = logStartOffset;
     if (error === 'OFFSET_OUT_OF_RANGE') {
       read.outOfRangeOffset = offset;
       read.outOfRangeMs = nowMs;
     }
+
     if (!isSent || records.length < batch.RECORD_BATCH_OVERHEAD || batch.sizeInBytes(records, 0) > records.length)
       continue;
+
     if (offset <= read.deliveredOffset || read.deliveredOffset < 0) {
       if (offset !== read.returnOffset) {
         read.returnOffset = offset;
@@ -168,6 +171,7 @@ export function noteResults(
       read.secondLastReturnMs = read.lastReturnMs;
       read.lastReturnMs = nowMs;
     }
+
     if (nowMs - read.deliveredMs > IDLE_MS) {
       read.resumedOffset = offset;
       read.resumedMs = nowMs;

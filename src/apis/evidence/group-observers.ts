@@ -81,6 +81,7 @@ export function groupObservers(
     }
     return found;
   };
+
   /** Returns the claim only if the request succeeded. */
   const claimed = (
     context: RequestContext,
@@ -94,6 +95,7 @@ export function groupObservers(
     if (claim !== undefined && claim.error !== error) Object.assign(claim, { error, errorMs: claim.lastMs });
     return error === 'NONE' ? claim : undefined;
   };
+
   const committed = (
     request: Offsets & { readonly groupId: string },
     response: Offsets,
@@ -102,6 +104,7 @@ export function groupObservers(
     const errors = new Map<string, number>();
     for (const [{ name }, partition, { errorCode }] of existing(response))
       if (errorCode) errors.set(`${partition} ${name}`, errorCode);
+
     for (const [topic, partition, { committedOffset = -1 }] of existing(request)) {
       const claim = claimed(
         context,
@@ -120,27 +123,32 @@ export function groupObservers(
       claim.committedMs = claim.lastMs;
     }
   };
+
   const assigned = (member: MemberNote, topics: readonly (string | undefined)[]): void => {
     member.assignedMs = clock.nowMs();
     member.heldTopics =
       member.topics?.filter((topic) => member.heldTopics.includes(topic) || topics.includes(topic)) ?? [];
   };
+
   const heartbeat = (request: Heartbeat, response: HeartbeatResult, context: RequestContext): void => {
     if (response.errorCode && errorName(response.errorCode) !== 'REBALANCE_IN_PROGRESS') return;
     const member = notes.memberOf(context, request.groupId, response.memberId || request.memberId);
     if (member === undefined) return;
     if (response.errorCode) member.mustRejoin = true;
+
     const { memberEpoch = -1, rebalanceTimeoutMs = -1, subscribedTopicNames, subscribedTopicRegex } = request;
     if (memberEpoch < 0) return;
     if (memberEpoch === 0) member.joinedMs = member.lastMs;
     if (rebalanceTimeoutMs > 0) member.pollIntervalMs = rebalanceTimeoutMs;
     if (subscribedTopicNames?.length) member.topics = subscribedTopicRegex ? null : bounded(subscribedTopicNames);
+
     if (!response.assignment && !response.activeTasks) return;
     assigned(
       member,
       response.assignment?.topicPartitions?.map(({ topicId = '' }) => image().topicsById.get(topicId)?.name) ?? [],
     );
   };
+
   // A connection's Metadata request may come before or after its search for a coordinator.
   const lookups = new WeakMap<object, { note?: MemberNote | undefined; missing?: readonly string[] | null }>();
   const lookedUp = ({ connection }: RequestContext, news: NonNullable<ReturnType<typeof lookups.get>>): void => {
@@ -148,6 +156,7 @@ export function groupObservers(
     lookups.set(connection, lookup);
     if (lookup.note && lookup.missing) lookup.note.topics = lookup.missing;
   };
+
   return [
     observerOf(apiVersionsRequest, apiVersionsResponse, (_request, _response, context) => notes.introduced(context)),
     observerOf(metadataRequest, metadataResponse, (_request, { topics = [] }, context) => {
@@ -158,18 +167,22 @@ export function groupObservers(
       );
       if (missing.length > 0) lookedUp(context, { missing: bounded(missing.map(({ name }) => name ?? '')) });
     }),
+
     observerOf(initProducerIdRequest, initProducerIdResponse, ({ transactionalId }, { errorCode }, context) => {
       if (transactionalId && !errorCode) notes.initialized(context, transactionalId);
     }),
+
     observerOf(findCoordinatorRequest, findCoordinatorResponse, (request, response, context) => {
       if (request.keyType !== GROUP_KEY_TYPE || (response.coordinators?.[0] ?? response).errorCode) return;
       lookedUp(context, { note: notes.memberOf(context, request.coordinatorKeys[0] ?? request.key, '') });
     }),
+
     observerOf(joinGroupRequest, joinGroupResponse, (request, { errorCode, memberId, protocolName }, context) => {
       const protocol = request.protocols.find(({ name }) => name === protocolName);
       if (errorCode || !memberId || protocol === undefined || request.protocolType !== 'consumer') return;
       const member = notes.memberOf(context, request.groupId, memberId);
       if (member === undefined) return;
+
       const topics = protocol.metadata.length > EMBEDDED_BYTES_MAX ? null : subscribedTopicsOf([protocol.metadata]);
       member.topics = topics && bounded([...topics]);
       member.assignor = fieldText(protocol.name);
@@ -177,24 +190,30 @@ export function groupObservers(
       member.joinedMs = member.lastMs;
       member.mustRejoin = false;
     }),
+
     observerOf(syncGroupRequest, syncGroupResponse, ({ groupId, memberId }, { errorCode, assignment }, context) => {
       const member = errorCode ? undefined : notes.memberOf(context, groupId, memberId);
       if (member !== undefined) assigned(member, assignedTopics(assignment) ?? member.topics ?? []);
     }),
+
     observerOf(heartbeatRequest, heartbeatResponse, heartbeat),
     observerOf(consumerGroupHeartbeatRequest, consumerGroupHeartbeatResponse, heartbeat),
     observerOf(shareGroupHeartbeatRequest, shareGroupHeartbeatResponse, heartbeat),
     observerOf(streamsGroupHeartbeatRequest, streamsGroupHeartbeatResponse, heartbeat),
+
     observerOf(offsetCommitRequest, offsetCommitResponse, committed),
     observerOf(txnOffsetCommitRequest, txnOffsetCommitResponse, committed),
+
     observerOf(offsetFetchRequest, offsetFetchResponse, (request, response, context) => {
       const { groupId, topics } = request.groups[0] ?? request;
       // Only tools ask about several groups, or about all topics.
       if (request.groups.length > 1 || topics === null) return;
+
       const offsets = response.groups?.[0] ?? response;
       const partitions = missingPartitions(offsets, image());
       const lookup = partitions.length > 0 ? notes.memberOf(context, groupId, '') : undefined;
       if (lookup !== undefined) lookup.missing = { partitions, fate: lookup.fate };
+
       for (const [topic, partition, { errorCode, committedOffset = -1 }] of existing(offsets)) {
         const claim = claimed(context, groupId, topic, partition, errorCode);
         const offset = clampLong(committedOffset);
