@@ -175,6 +175,7 @@ export class ControllerMachine {
         return this.#limited(this.topics.deleteTopics(command));
       case 'createPartitions':
         return validated(yield* this.topics.createPartitions(command), command);
+
       case 'incrementalAlterConfigs':
         return this.#alterConfigs(command.resources, command.validateOnly, (resource) =>
           this.configs.incrementalAlter(resource, resource.configs, false),
@@ -185,6 +186,7 @@ export class ControllerMachine {
         );
       case 'alterClientQuotas':
         return validated(this.#limited(this.quotas.alter(command.entries, command.unknownHosts)), command);
+
       case 'alterScramCredentials':
         return this.#limited(this.scramCredentials.alter(command));
       case 'createToken':
@@ -195,15 +197,18 @@ export class ControllerMachine {
         return this.tokens.removeExpired(command.nowMs);
       case 'ageTokens':
         return this.tokens.age(command);
+
       case 'createAcls':
         return yield* this.acls.create(command, this.features.metadataVersion);
       case 'deleteAcls':
         return yield* this.acls.delete(command.filters);
+
       case 'allocateProducerIds':
         return (
           this.#staleEpochResult(command) ??
           this.producerIds.allocate(command.brokerId, command.brokerEpoch, command.producerIdMin)
         );
+
       case 'registerBroker':
         return yield* this.#registerBroker(command);
       case 'registerController':
@@ -220,6 +225,7 @@ export class ControllerMachine {
         return this.#staleEpochResult(command) ?? (yield* this.#brokerHeartbeat(command));
       case 'unregisterBroker':
         return yield* this.#unregisterBroker(command.brokerId);
+
       case 'alterPartition':
         return (
           this.#staleEpochResult(command) ??
@@ -247,6 +253,7 @@ export class ControllerMachine {
         return this.#assignReplicasToDirs(command);
       case 'updateFeatures':
         return this.#updateFeatures(command);
+
       default:
         return unreachable(command);
     }
@@ -502,6 +509,7 @@ export class ControllerMachine {
       case 'ConfigRecord':
         this.configs.replay(record.value);
         return;
+
       case 'TopicRecord':
         this.topics.replayTopic(record.value);
         return;
@@ -517,6 +525,7 @@ export class ControllerMachine {
       case 'ClearElrRecord':
         this.topics.replayClearElr(record.value.topicName);
         return;
+
       case 'RegisterBrokerRecord':
         this.brokers.replayRegisterBroker(record.value, offset);
         return;
@@ -538,6 +547,7 @@ export class ControllerMachine {
       case 'UnregisterControllerRecord':
         this.brokers.replayUnregisterController(record.value.controllerId);
         return;
+
       case 'ProducerIdsRecord':
         this.producerIds.replay(record.value);
         return;
@@ -550,6 +560,7 @@ export class ControllerMachine {
       case 'RemoveAccessControlEntryRecord':
         this.acls.replayRemoval(record.value.id);
         return;
+
       case 'BeginTransactionRecord':
         this.takeSnapshot(offset);
         this.#transactionStartOffset = offset;
@@ -561,6 +572,7 @@ export class ControllerMachine {
         if (this.#transactionStartOffset !== null) this.#registry.revertTo(this.#transactionStartOffset);
         this.#transactionStartOffset = null;
         return;
+
       case 'DelegationTokenRecord':
         this.tokens.replay(record.value);
         return;
@@ -573,6 +585,7 @@ export class ControllerMachine {
       case 'RemoveUserScramCredentialRecord':
         this.scramCredentials.replayRemoval(record.value);
         return;
+
       // No controller command uses the state in these records, so only the metadata image stores it.
       case 'ZkMigrationStateRecord':
       case 'NoOpRecord':

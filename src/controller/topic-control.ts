@@ -461,6 +461,7 @@ export class TopicControl {
     if (topic === undefined) {
       return { error: 'UNKNOWN_TOPIC_OR_PARTITION', message: null };
     }
+
     const present = topic.partitions.size;
     if (count === present) {
       // A decrease has the same code, so a confluent-kafka-go tool (cmd.IncreasePartition) matches the first three words.
@@ -475,6 +476,7 @@ export class TopicControl {
         'Partitions can only be added.';
       return failure('INVALID_PARTITIONS', message);
     }
+
     const state = COORDINATOR_STATE.get(name);
     if (state !== undefined) {
       const message =
@@ -482,14 +484,17 @@ export class TopicControl {
         `${state.loss}. To get more partitions, set ${state.setting} before the topic is created.`;
       return failure('INVALID_PARTITIONS', message);
     }
+
     const additional = count - present;
     if (!mutationQuota.take(additional)) return quotaExceeded;
+
     if (assignments !== null && assignments.length !== additional) {
       const message =
         `The number of replica assignments (${assignments.length}) must equal ` +
         `the number of new partitions (${additional}).`;
       return failure('INVALID_REPLICA_ASSIGNMENT', message);
     }
+
     const replicationFactor = topic.partitions.get(0)?.replicas.length ?? 1;
     let partitions: ControlFailure | NewPartition[];
     if (assignments === null) partitions = this.#place(name, present, additional, replicationFactor, placementStart);
@@ -502,6 +507,7 @@ export class TopicControl {
       }
     }
     if ('error' in partitions) return partitions;
+
     return yield* this.#newPartitionRecords(topic.topicId, partitions);
   }
 
