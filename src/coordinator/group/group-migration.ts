@@ -69,6 +69,7 @@ export class GroupMigration implements Migration {
     const { groupId, generationId } = group;
     const image = this.#config.consumer.image();
     const protocolName = group.protocolName ?? group.selectProtocol();
+
     const members = [...group.members.values()].map((member): ConsumerMember => {
       const subscription = readSubscription(metadataOf(member, protocolName));
       const assigned = readAssignment(member.assignment, image);
@@ -91,6 +92,7 @@ export class GroupMigration implements Migration {
         ),
       };
     });
+
     const metadataHash = groupMetadataHash(new Set(members.flatMap((member) => member.subscribedTopicNames)), image);
     return [
       ...members.map((member) => newMemberRecord(groupId, member)),

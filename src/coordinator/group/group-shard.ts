@@ -111,6 +111,7 @@ export class GroupShard implements CoordinatorShard<GroupCommand, GroupResponse,
   handle(command: GroupCommand, nowMs: number): GroupDecision {
     const decision = new DecisionBuilder(nowMs);
     if (isShareCommand(command)) return decision.build(this.share.handle(command, decision));
+
     switch (command.kind) {
       case 'streamsHeartbeat':
       case 'streamsDescriptionStored':
@@ -118,6 +119,7 @@ export class GroupShard implements CoordinatorShard<GroupCommand, GroupResponse,
       case 'streamsRebalanceExpired':
       case 'streamsInitialDelayPassed':
         return decision.build(this.#streams.handle(command, decision));
+
       case 'consumerHeartbeat':
         return decision.build(this.#consumer.heartbeat(command, decision));
       case 'topicsChanged':
@@ -134,6 +136,7 @@ export class GroupShard implements CoordinatorShard<GroupCommand, GroupResponse,
       case 'resolveConsumerRegexes':
         this.#consumer.resolveRegexes(command.groupId, command.mayDescribe, decision);
         return decision.build(null);
+
       case 'joinGroup':
       case 'syncGroup':
       case 'heartbeat':
@@ -142,6 +145,7 @@ export class GroupShard implements CoordinatorShard<GroupCommand, GroupResponse,
       case 'classicMemberWritten':
         this.#classicMembers.written(command, decision);
         return decision.build(null);
+
       case 'commitOffsets':
         return decision.build(this.#groupOffsets.commit(command.input, decision));
       case 'commitTransactionalOffsets': {
@@ -169,6 +173,7 @@ export class GroupShard implements CoordinatorShard<GroupCommand, GroupResponse,
         if (command.isFirstSlice) this.#requestedExpiry = null;
         this.#requestedExpiry ??= new OffsetExpiry(this.#config, this.#lookup, this.#offsets);
         return decision.build(this.#requestedExpiry.runSlice(decision), true);
+
       case 'expireMember':
         return decision.build(this.#expireMember(command, decision));
       case 'groupCreated':

@@ -126,16 +126,19 @@ export class ClassicGroups {
       decision.replyToSync(requestId, syncGroupFailure('UNKNOWN_MEMBER_ID'));
       return;
     }
+
     const error = checkSync(group, input);
     const member = group.members.get(input.memberId);
     if (error !== 'NONE' || member === undefined) {
       decision.replyToSync(requestId, syncGroupFailure(error));
       return;
     }
+
     switch (group.state) {
       case 'PreparingRebalance':
         decision.replyToSync(requestId, syncGroupFailure('REBALANCE_IN_PROGRESS'));
         return;
+
       case 'Stable':
         this.rebalance.syncReceived(group, input.memberId, decision);
         decision.replyToSync(requestId, {
@@ -145,11 +148,13 @@ export class ClassicGroups {
           assignment: member.assignment,
         });
         return;
+
       case 'CompletingRebalance': {
         group.completeSync(member, syncGroupFailure('REBALANCE_IN_PROGRESS'), decision);
         member.awaitingSync = requestId;
         this.rebalance.syncReceived(group, input.memberId, decision);
         if (!group.isLeader(input.memberId)) return;
+
         // Copy the assignments, because the request's buffer belongs to the connection.
         const assignments = new Map(input.assignments.map((each) => [each.memberId, Buffer.from(each.assignment)]));
         decision.records.push(newGroupMetadataRecord(group.groupId, group.metadataValue(assignments)));

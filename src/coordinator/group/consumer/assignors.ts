@@ -55,6 +55,7 @@ function assignHomogeneous(
     total += count;
     taken.set(topicId, new Uint8Array(count));
   }
+
   const heldCounts = members.map(() => 0);
   for (const [index, { assignment }] of members.entries()) {
     for (const [topicId, partitions] of assignment) {
@@ -67,12 +68,14 @@ function assignHomogeneous(
       }
     }
   }
+
   const unassigned: [Uuid, number][] = [];
   for (const [topicId, ofTopic] of taken) {
     ofTopic.forEach((isTaken, partition) => {
       if (isTaken === 0) unassigned.push([topicId, partition]);
     });
   }
+
   const quotas = quotasOf(heldCounts, total);
   const result = new Map<string, Assignment>();
   const belowQuota: { readonly draft: Draft; readonly count: number }[] = [];
@@ -82,6 +85,7 @@ function assignHomogeneous(
       result.set(memberId, assignment);
       return;
     }
+
     const draft: Draft = new Map();
     for (const [topicId, partitions] of assignment) {
       const count = taken.get(topicId)?.length ?? 0;
@@ -98,6 +102,7 @@ function assignHomogeneous(
     result.set(memberId, draft);
     if (left > 0) belowQuota.push({ draft, count: left });
   });
+
   let next = 0;
   for (const { draft, count } of belowQuota) {
     for (let i = 0; i < count && next < unassigned.length; i++, next++) add(draft, ...unassigned[next]!);

@@ -55,6 +55,7 @@ export class ConsumerClassicMembers {
         `Consumer group ${groupId} rejects classic members while group.consumer.migration.policy is disabled.`,
       );
     }
+
     const isUnknown = input.memberId === '';
     const memberId = isUnknown ? command.newMemberId : input.memberId;
     checkCapacity(group, { memberId, instanceId: groupInstanceId }, this.#config.groupSizeMax);
@@ -68,6 +69,7 @@ export class ConsumerClassicMembers {
       decision.replyToJoin(requestId, joinGroupFailure(memberId, 'MEMBER_ID_REQUIRED'));
       return;
     }
+
     let before = group.memberOrNew(memberId);
     let replacedId: string | null = null;
     const existing = groupInstanceId === null ? undefined : group.staticMember(groupInstanceId);
@@ -79,6 +81,7 @@ export class ConsumerClassicMembers {
         decision.records.push(...replacementRecords(group, replacedId, before));
       }
     }
+
     const subscription = subscriptionOf(input);
     const image = this.#config.image();
     const owned: { topicId: Uuid; partitions: readonly number[] }[] = [];
@@ -86,6 +89,7 @@ export class ConsumerClassicMembers {
       const topicId = image.topicsByName.get(topic)?.topicId;
       if (topicId !== undefined) owned.push({ topicId, partitions });
     }
+
     const updated: ConsumerMember = {
       ...before,
       instanceId: groupInstanceId ?? before.instanceId,
@@ -107,6 +111,7 @@ export class ConsumerClassicMembers {
       { group, client, before, updated, replacedId, owned, replacedByClassic },
       decision,
     );
+
     decision.settled = (error) => ({
       kind: 'classicMemberWritten',
       groupId,

@@ -120,12 +120,14 @@ export class ConsumerRegexes {
       steps: matchInSteps(subscribedRegexes(group, null), [...image.topicsByName.keys()], this.#config.compileRegex),
     };
     this.#resolutions.delete(groupId);
+
     const step = steps.next();
     if (step.done !== true) {
       this.#resolutions.set(groupId, { version, steps });
       scheduleResolution(groupId, mayDescribe, decision);
       return null;
     }
+
     const regexes = new Map(group.regexes());
     let changed = false;
     // Members and topics may have changed between two slices. A later heartbeat starts a resolution for what is missing.
@@ -138,6 +140,7 @@ export class ConsumerRegexes {
       // A new expression that matches nothing needs a new epoch only if its subscribers have partitions to revoke.
       if (before === undefined && topics.length === 0) changed ||= isAnythingAssignedTo(group, regularExpression);
       else if (before?.size !== topics.length || topics.some((topic) => !before.has(topic))) changed = true;
+
       const value = { topics, version, timestamp: decision.nowMs };
       decision.records.push({ kind: 'consumerRegex', groupId, regularExpression, value });
       regexes.set(regularExpression, {
@@ -147,6 +150,7 @@ export class ConsumerRegexes {
       });
     }
     if (!changed) return null;
+
     const names = new Set<string>();
     for (const member of group.members()) {
       for (const name of member.subscribedTopicNames) names.add(name);
