@@ -45,18 +45,21 @@ export function checkReadyBatches(
   let segmentStart: Offset = logEndOffset;
   let recordCount = 0;
   let maxTimestampMs: Long = -1;
+
   while (end + batch.RECORD_BATCH_OVERHEAD <= records.length) {
     const size = batch.sizeInBytes(records, end);
     if (size < batch.RECORD_BATCH_OVERHEAD || batch.magic(records, end) !== batch.CURRENT_MAGIC) {
       return { kind: 'bad', error: 'CORRUPT_MESSAGE', message: 'malformed record batch' };
     }
     if (end + size > records.length) break;
+
     const epoch = batch.partitionLeaderEpoch(records, end);
     if (origin === 'raft-leader' && epoch !== leaderEpoch) {
       const message = "the batch does not carry the raft leader's epoch";
       return { kind: 'bad', error: 'INVALID_RECORD', message };
     }
     if (epoch > leaderEpoch) break;
+
     const baseOffset = batch.baseOffset(records, end);
     if (baseOffset < nextOffset || batch.lastOffsetDelta(records, end) < 0) {
       const message = `unexpected offset ${baseOffset}, the next offset is ${nextOffset}`;
@@ -65,17 +68,20 @@ export function checkReadyBatches(
     if (batch.computeCrc(records, end) !== batch.crc(records, end)) {
       return { kind: 'bad', error: 'CORRUPT_MESSAGE', message: `the checksum at offset ${baseOffset} does not match` };
     }
+
     const lastOffset = batch.lastOffset(records, end);
     if (end === 0) {
       firstOffset = baseOffset;
       segmentStart = isAfterWideGap(logEndOffset, lastOffset) ? firstOffset : logEndOffset;
     } else if (lastOffset - segmentStart > RELATIVE_OFFSET_MAX) break;
+
     nextOffset = batch.nextOffset(records, end);
     recordCount += batch.recordCount(records, end);
     const timestampMs = batch.maxTimestamp(records, end);
     if (timestampMs > maxTimestampMs) maxTimestampMs = timestampMs;
     end += size;
   }
+
   const bytes = end === records.length ? records : records.subarray(0, end);
   return { kind: 'ready', bytes, firstOffset, nextOffset, recordCount, maxTimestampMs };
 }

@@ -76,17 +76,20 @@ export async function truncateTo(log: LogState, offset: Offset): Promise<void> {
     log.leaderEpochs.truncateFromEnd(offset);
     return;
   }
+
   const prepare = () => {
     lowerRecoveryPoint(log, offset);
     log.environment.lowerCleanerOffset(log.name, offset);
     if (offset <= log.segments.firstBaseOffset) tryNewSegment(log, offset);
     else tryHandles(log, log.segments.closedFrom(offset - 1)[0] ?? log.segments.active);
   };
+
   await change(log, prepare, () => {
     if (offset <= log.segments.firstBaseOffset) {
       resetLog(log, offset);
       return;
     }
+
     log.abortCleaning();
     const nowMs = log.environment.clock.nowMs();
     removeSegments(log, log.segments.takeFrom(offset));
@@ -94,6 +97,7 @@ export async function truncateTo(log: LogState, offset: Offset): Promise<void> {
     const nextOffset = active.truncateTo(offset, nowMs);
     log.writer.addUnsyncedSegment(active);
     log.writer.addUnsyncedPath(log.directory);
+
     ended(log, nextOffset);
     log.leaderEpochs.truncateFromEnd(nextOffset);
     removeSnapshots(log, (snapshot) => snapshot > nextOffset);
@@ -104,6 +108,7 @@ export async function truncateTo(log: LogState, offset: Offset): Promise<void> {
     });
     log.writer.truncated(nextOffset);
   });
+
   // Make the truncation durable before new records are appended. Otherwise a power loss could leave old, truncated
   // records in the file after the new records.
   await log.writer.sync();

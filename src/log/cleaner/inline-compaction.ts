@@ -21,6 +21,7 @@ export class InlineCompaction implements CompactionRunner {
     let abort = () => {};
     let resume = () => {};
     let aborted = false;
+
     const done = new Promise<CompactionResult | null>((resolve, reject) => {
       const runStep = () => {
         try {
@@ -37,12 +38,14 @@ export class InlineCompaction implements CompactionRunner {
           reject(asError(error));
         }
       };
+
       let timer: TimerHandle | null = null;
       const wait = (delayMs: number) => {
         timer?.cancel();
         if (!aborted) timer = this.#timer.schedule(delayMs, runStep);
       };
       wait(0);
+
       let ended = false;
       resume = () => {
         if (!ended) wait(0);
@@ -58,6 +61,7 @@ export class InlineCompaction implements CompactionRunner {
         }
       };
     });
+
     return {
       done,
       abort: () => abort(),

@@ -94,6 +94,7 @@ function hashTwice(buffer: Buffer, start: number, size: number, key: Int32Array,
   const key1 = key[1]!;
   const key2 = key[2]!;
   const key3 = key[3]!;
+
   let v0 = key0;
   let v1 = key1 ^ 0xee;
   let v2 = key0 ^ 0x6c796765;
@@ -102,6 +103,7 @@ function hashTwice(buffer: Buffer, start: number, size: number, key: Int32Array,
   let w1 = key3 ^ 0xee;
   let w2 = key2 ^ 0x6c796765;
   let w3 = key3 ^ 0x74656462;
+
   const wordCount = (size >>> 2) + 1;
   // Run one round per word; the last word holds the size and the remaining bytes. Then run three finalization rounds
   // before each half of the output.
@@ -130,6 +132,7 @@ function hashTwice(buffer: Buffer, start: number, size: number, key: Int32Array,
       v1 ^= 0xdd;
       w1 ^= 0xdd;
     }
+
     v0 = (v0 + v1) | 0;
     w0 = (w0 + w1) | 0;
     v1 = ((v1 << 5) | (v1 >>> 27)) ^ v0;
@@ -150,11 +153,13 @@ function hashTwice(buffer: Buffer, start: number, size: number, key: Int32Array,
     w1 = ((w1 << 13) | (w1 >>> 19)) ^ w2;
     v2 = (v2 << 16) | (v2 >>> 16);
     w2 = (w2 << 16) | (w2 >>> 16);
+
     if (i < wordCount) {
       v0 ^= word;
       w0 ^= word;
     }
   }
+
   out[1] = v1 ^ v3;
   out[3] = w1 ^ w3;
 }

@@ -244,9 +244,11 @@ export class LogCleaner {
     // Give the log an entry in the cleaner checkpoint before any segment is replaced. The entry tells recovery that the
     // log has been compacted. Without it, recovery would mistake an offset gap for lost records.
     if (!this.#checkpoints.has(name) && !this.setCheckpoint(name, due.part.firstDirtyOffset)) return false;
+
     const { directory } = due.log;
     // Recovery would take a leftover for a sign that the swap of a later segment was unfinished, and discard its result.
     if (!this.#removeCleaned(due.log, directory)) return this.#postponed.has(due.log);
+
     const startMs = clock.monotonicMs();
     let aborted = false;
     let isComplete = false;
@@ -269,8 +271,10 @@ export class LogCleaner {
         aborted = true;
         compaction.abort();
       });
+
       const result = await compaction.done;
       if (aborted || result === null) return this.#postponed.has(due.log);
+
       isComplete = true;
       this.#cleanings++;
       this.#checkpoints.set(name, result.endOffset);

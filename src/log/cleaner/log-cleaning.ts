@@ -54,6 +54,7 @@ export function replaceSegments(log: LogState, group: CleanedGroup): 'held' | un
   const replaced = log.segments.all().filter(({ baseOffset }) => bases.has(baseOffset));
   assert(replaced.length === bases.size, 'the cleaned segments must still be in the log');
   const endOffset = log.segments.closedFrom(group.replacedBaseOffsets[bases.size - 1]!)[1]?.baseOffset;
+
   try {
     const paths = swapCleanedSegment({
       fileSystem,
@@ -71,15 +72,18 @@ export function replaceSegments(log: LogState, group: CleanedGroup): 'held' | un
       nowMs: log.environment.clock.nowMs(),
       rollJitterMs: 0,
     });
+
     for (const old of replaced) log.writer.forgetSegment(old);
     log.segments.replace(replaced, segment);
     log.writer.addUnsyncedPath(log.directory);
     log.environment.logChanged(log.topicPartition);
+
     // Make any read in flight restart, so that it does not combine records from before the swap with the new
     // transaction index.
     log.truncations++;
     log.tail.dropBelow(endOffset ?? log.segments.active.baseOffset);
     log.sizeInBytes = log.segments.sizeInBytes;
+
     for (const { baseOffset } of replaced.slice(1)) deleteSnapshot(log, baseOffset, paths);
     pendingRemovals.removeFilesLater(paths, log.config.fileDeleteDelayMs);
   } catch (error) {
@@ -87,6 +91,7 @@ export function replaceSegments(log: LogState, group: CleanedGroup): 'held' | un
       log.writer.fail(error);
       return;
     }
+
     // Abort the whole compaction, which also discards the output for later segments.
     log.abortCleaning();
     if (isHeld(error.cause)) {

@@ -53,10 +53,12 @@ export class DirectoryLoader {
     const directory = `${scan.path}/${name}`;
     const content = folderContent(fileSystem, directory);
     if (content === 'unusable') return null;
+
     if (parsed.kind === 'delete' && isLink(fileSystem, directory)) {
       logger.warn('ignoring a link that is named like a deleted log; nothing is removed through it', { directory });
       return null;
     }
+
     const key = partitionDirectoryName(parsed.topic, parsed.partition);
     if (parsed.kind === 'delete') {
       // The broker deleted this log itself, and may have been killed before it removed the log's checkpoints.
@@ -65,9 +67,11 @@ export class DirectoryLoader {
       pendingRemovals.removeDirectoryLater(directory, 0);
       return null;
     }
+
     // Other programs may share the directory, so ignore a folder that is named like a partition (`app-2`) but holds no
     // log.
     if (content !== 'log') return null;
+
     const { topic, partition } = parsed;
     const isFuture = parsed.kind === 'future';
     const topicId =
@@ -79,6 +83,7 @@ export class DirectoryLoader {
       this.#folders.markStray(directory, { topic, partition, topicId, isFuture });
       return null;
     }
+
     if (isForeignLink(fileSystem, directory, { kind: 'partition', topicId })) {
       logger.warn("ignoring a link to a log in another broker's data directory", { directory, topicId });
       return null;
@@ -89,6 +94,7 @@ export class DirectoryLoader {
       logger.warn('ignoring a link that is named like an unfinished copy of a log', { directory, topicId });
       return null;
     }
+
     const found = { topic, partition, topicId, config };
     return {
       options: {

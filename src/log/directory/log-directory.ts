@@ -107,16 +107,19 @@ export class LogDirectory {
     this.path = path;
     this.#options = options;
     this.#lock = lock;
+
     this.#cleanShutdownBrokerEpoch = readCleanShutdownMarker(fileSystem, path);
     // After a crash, the last rename of a checkpoint file may not be durable yet. Sync the directory, because the
     // broker is about to read the checkpoints and rely on them.
     if (this.#cleanShutdownBrokerEpoch === null) fileSystem.syncDirectory(path);
+
     this.#checkpoints = new DirectoryCheckpoints({
       ...options,
       logs: () => [...this.#releasedLogs, ...this.#futureLogs, ...this.#logs],
       onFailure: (error) => this.#goOffline(error),
     });
     this.#pendingRemovals = new PendingRemovals({ ...options, skipsDelay: options.memoryLimit !== undefined });
+
     const health: DirectoryHealth = { isOffline: () => this.offline, goOffline: (cause) => this.#goOffline(cause) };
     this.#folders = new FolderChanges({
       ...options,
@@ -125,6 +128,7 @@ export class LogDirectory {
       pendingRemovals: this.#pendingRemovals,
       isCurrent: (log) => this.log(log.topicPartition.topic, log.topicPartition.partition) === log,
     });
+
     const writes = new SegmentWrites(options);
     this.#space = new DirectorySpace({ ...options, ...health }, writes);
     this.#environment = {
@@ -163,6 +167,7 @@ export class LogDirectory {
       lowerCleanerOffset: (...args) => this.#checkpoints.lowerCleanerOffset(...args),
       checkpointNow: (mode) => this.#checkpoints.write(mode),
     };
+
     this.#loader = new DirectoryLoader(this.#environment, this.#checkpoints, this.#folders);
   }
 

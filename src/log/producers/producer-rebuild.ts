@@ -38,10 +38,12 @@ export function rebuildProducerState(
 ): void {
   const { directory, nowMs } = options;
   const { fileSystem, files, logger } = options.environment;
+
   const isUsable = (offset: Offset) => offset <= endOffset && (offset > logStartOffset || offset === endOffset);
   const recentSnapshots = state.recentSnapshots.filter(({ offset }) => isUsable(offset));
   state.clear(logStartOffset);
   state.recentSnapshots = recentSnapshots;
+
   const candidates = [...snapshots.filter(isUsable), ...recentSnapshots.map(({ offset }) => offset)];
   for (const offset of candidates.sort((a, b) => b - a)) {
     const path = `${directory}/${segmentFileName(offset, PRODUCER_SNAPSHOT_SUFFIX)}`;
@@ -60,6 +62,7 @@ export function rebuildProducerState(
       fileSystem.remove(path);
     }
   }
+
   const replayFrom = state.mapEndOffset;
   for (let index = 0; index < segments.length && state.mapEndOffset < endOffset; index++) {
     const segment = segments[index]!;
@@ -78,5 +81,6 @@ export function rebuildProducerState(
       files.release(segment.file);
     }
   }
+
   state.mapEndOffset = Math.max(state.mapEndOffset, endOffset);
 }

@@ -322,6 +322,7 @@ export class ProducerState {
       // have been recreated.
       return ACCEPTED;
     }
+
     const attributes = batch.attributes(buffer, position);
     const control = batch.isControl(attributes);
     const baseSequence = batch.baseSequence(buffer, position);
@@ -336,6 +337,7 @@ export class ProducerState {
         return { kind: 'earlierDuplicate', endOffset: lastOffset - offsetDelta };
       }
     }
+
     if (checksEpoch && producerEpoch < entry.producerEpoch) {
       return this.#oldEpoch(buffer, position, entry.producerEpoch);
     }
@@ -344,6 +346,7 @@ export class ProducerState {
       const refused = this.#checkSequence(entry, producerEpoch, buffer, position);
       if (refused !== null) return refused;
     }
+
     if (entry.currentTransactionFirstOffset >= 0 && !batch.isTransactional(attributes)) {
       return {
         kind: 'refused',

@@ -381,6 +381,7 @@ export class LogSegment {
     // code below reads the last entry of the index.
     void this.maxTimestampMs;
     this.checkedIndexes();
+
     let nextOffset = this.baseOffset;
     let newSize = this.writtenSize;
     let maxTimestampMs: Long = -1;
@@ -392,11 +393,13 @@ export class LogSegment {
         nextOffset = batch.nextOffset(buffer, position);
         return true;
       });
+
       this.offsetIndex.truncateTo(offset);
       this.timeIndex.truncateTo(offset);
       // The entries of a hole lie between `nextOffset` and `offset`, and those offsets will be written again.
       this.transactionIndex.truncateTo(nextOffset);
       handle.truncate(newSize);
+
       maxTimestampMs = this.timeIndex.lastTimestampMs();
       offsetOfMaxTimestamp = this.timeIndex.lastOffset();
       // Only the batches from the last offset index entry on need a scan. Both indexes grow together, so the last time
@@ -412,6 +415,7 @@ export class LogSegment {
     } finally {
       this.#files.release(this.file);
     }
+
     this.size = newSize;
     this.writtenSize = newSize;
     this.readRun = null;

@@ -32,6 +32,7 @@ export class CompactionThread implements CompactionRunner {
     const workerData: CompactionWorkerData = { job, limit: limit.buffer };
     const { Worker } = process.getBuiltinModule('node:worker_threads');
     const worker = new Worker(new URL('./compaction-worker.js', import.meta.url), { ...workerOptions(), workerData });
+
     let aborted = false;
     const done = new Promise<CompactionResult | null>((resolve, reject) => {
       let result: CompactionResult | null = null;
@@ -43,6 +44,7 @@ export class CompactionThread implements CompactionRunner {
         else if (message.kind === 'done') result = message.result;
         else failure = errorOf(message.error);
       });
+
       worker.on('error', (error: unknown) => {
         // This is a failure of the thread, not of the disk, so it must not take the directory offline.
         const { code, ...thrown } = thrownInThread(error);
@@ -52,6 +54,7 @@ export class CompactionThread implements CompactionRunner {
             )
           : errorOf({ ...thrown, syscall: null, code: code === NOT_STARTED ? 'EMFILE' : code });
       });
+
       // Settle the promise only when the thread has exited, because until then the thread may still write files.
       worker.on('exit', () => {
         if (aborted) resolve(null);
@@ -60,6 +63,7 @@ export class CompactionThread implements CompactionRunner {
         else reject(new Error('the compaction thread ended early'));
       });
     });
+
     return {
       done,
       limit: (allowed) => {
