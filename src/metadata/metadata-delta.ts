@@ -125,6 +125,7 @@ export class MetadataDelta {
       case 'BrokerRegistrationChangeRecord':
         this.#setBroker(changedBroker(this.#broker(record.value.brokerId, record.value.brokerEpoch), record.value));
         return;
+
       case 'RegisterControllerRecord':
         this.#controllers ??= new Map(this.#base.controllers);
         this.#controllers.set(record.value.controllerId, newControllerImage(record.value));
@@ -133,6 +134,7 @@ export class MetadataDelta {
         this.#controllers ??= new Map(this.#base.controllers);
         this.#controllers.delete(record.value.controllerId);
         return;
+
       case 'TopicRecord': {
         const { name, topicId } = record.value;
         this.#topics.set(topicId, { name, topicId, previous: null, partitions: new Map(), changed: new Set() });
@@ -154,6 +156,7 @@ export class MetadataDelta {
       case 'RemoveTopicRecord':
         this.#removeTopic(record.value.topicId);
         return;
+
       case 'ConfigRecord':
         this.#setConfig(record.value);
         return;
@@ -166,6 +169,7 @@ export class MetadataDelta {
       case 'ClientQuotaRecord':
         this.#setClientQuota(record.value);
         return;
+
       case 'UserScramCredentialRecord':
         this.#scramCredentials ??= new Map(this.#base.scramCredentials);
         this.#scramCredentials.set(scramKey(record.value.mechanism, record.value.name), record.value);
@@ -190,6 +194,7 @@ export class MetadataDelta {
         this.#delegationTokens ??= new Map(this.#base.delegationTokens);
         this.#delegationTokens.delete(record.value.tokenId);
         return;
+
       case 'ZkMigrationStateRecord':
         this.#zkMigrationState = record.value.zkMigrationState;
         return;
@@ -227,6 +232,7 @@ export class MetadataDelta {
       topicsById = topicsById.delete(topic.topicId);
       topicsByName = topicsByName.delete(topic.name);
     }
+
     const createdTopics: TopicImage[] = [];
     const changedPartitions: PartitionChange[] = [];
     for (const { name, topicId, previous, partitions, changed } of this.#topics.values()) {
@@ -241,10 +247,12 @@ export class MetadataDelta {
         changedPartitions.push({ topic, partition, previous: previous?.partitions.get(partition) ?? null, current });
       }
     }
+
     let resources = base.configs.resources;
     for (const [key, { values }] of this.#configs) {
       resources = values.size === 0 ? resources.delete(key) : resources.set(key, values);
     }
+
     const image: MetadataImage = {
       highestOffset: provenance.offset,
       highestEpoch: provenance.epoch,
@@ -264,6 +272,7 @@ export class MetadataDelta {
       zkMigrationState: this.#zkMigrationState,
       unknownRecords: this.#unknownRecords,
     };
+
     const changes: MetadataChanges = {
       createdTopics,
       deletedTopics: [...this.#deletedTopics.values()],
