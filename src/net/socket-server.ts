@@ -272,6 +272,7 @@ export class SocketServer {
           addresses.push(address);
           port = server.port;
         }
+
         if (listener.hasLoopbackAlias) {
           const alias = await this.#listen(listener, { host: '::1', port }, connected).catch((error: unknown) => {
             if (wantedPort === 0 && attempt < FREE_PORT_ATTEMPTS && isInUse(error)) throw error;
@@ -284,6 +285,7 @@ export class SocketServer {
         await closeAll(servers);
         // The port that the kernel picked for one address may be in use on the next address, so retry with a new port.
         if (wantedPort === 0 && servers.length > 0 && attempt < FREE_PORT_ATTEMPTS && isInUse(error)) continue;
+
         const { fallbackAddress, ...rest } = listener;
         if (fallbackAddress === undefined || !isForeignHost(error))
           throw bindError(listener, listener.port || port, error);
@@ -292,6 +294,7 @@ export class SocketServer {
         );
         return this.#bindListener({ ...rest, addresses: [fallbackAddress] }, connected, wantedPort);
       }
+
       return { name: listener.name, securityProtocol: listener.securityProtocol, addresses, port, servers };
     }
   }
@@ -359,6 +362,7 @@ export class SocketServer {
       discard(socket);
       return;
     }
+
     const isAliased = listener.hasLoopbackAlias === true && socket.localAddress === '::1';
     const clientAddress = isAliased ? '127.0.0.1' : plainAddress(socket.remoteAddress);
     const refusal = this.#options.limits.admit(listener.name, clientAddress);
@@ -370,6 +374,7 @@ export class SocketServer {
       this.#refuse(socket, refusal.delayMs);
       return;
     }
+
     const localHost = isAliased ? '127.0.0.1' : plainAddress(socket.localAddress);
     const localPort = socket.localPort ?? 0;
     const clientPort = socket.remotePort ?? 0;
@@ -389,6 +394,7 @@ export class SocketServer {
       requestTimes: null,
       fate: { closedBy: null },
     };
+
     this.#acceptedByListener.set(listener.name, (this.#acceptedByListener.get(listener.name) ?? 0) + 1);
     const { securityProtocol } = listener;
     if (securityProtocol === 'PLAINTEXT' || securityProtocol === 'SASL_PLAINTEXT') this.#serve(socket, peer);

@@ -48,6 +48,7 @@ export function acceptTls(transport: Duplex, tls: ServerTls, events: HandshakeEv
     rejectUnauthorized: false,
     ...{ highWaterMark: transport.writableHighWaterMark },
   });
+
   let isSettled = false;
   let trafficSecret: Buffer | null = null;
   const fail = (cause: string | null): void => {
@@ -58,11 +59,13 @@ export function acceptTls(transport: Duplex, tls: ServerTls, events: HandshakeEv
     socket.destroy();
     events.failed(cause);
   };
+
   const onKeyLog = (line: Buffer): void => {
     const text = line.toString('latin1');
     if (text.startsWith(SERVER_SECRET_LABEL)) trafficSecret = Buffer.from(text.trim().split(' ')[2]!, 'hex');
   };
   if (tls.clientAuth !== 'none') socket.on('keylog', onKeyLog);
+
   socket.on('error', (error) => fail(causeOf(error, tls)));
   // After the handshake, a corrupt record or a fatal alert is reported only through this event.
   socket.on('_tlsError', (error: Error) => {
@@ -73,17 +76,20 @@ export function acceptTls(transport: Duplex, tls: ServerTls, events: HandshakeEv
   socket.on('end', () => fail(null));
   transport.on('end', () => fail(null));
   if (transport.readableEnded) socket.destroy();
+
   socket.once('secure', () => {
     if (isSettled) return;
     const secret = trafficSecret;
     trafficSecret = null;
     socket.off('keylog', onKeyLog);
+
     const verdict = judge(socket, tls);
     if ('user' in verdict) {
       isSettled = true;
       events.secured(socket, verdict.user);
       return;
     }
+
     // OpenSSL's last handshake messages (Finished in TLS 1.2, session tickets in TLS 1.3) are still unsent during this
     // event. The alert is sent in their place, and closing the socket discards those messages.
     const record =
