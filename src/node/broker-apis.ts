@@ -138,6 +138,7 @@ export function newBrokerApis(options: BrokerApisOptions, parts: ServingParts): 
   const { config, brokerConfig, controller, clock, timer, logger, events } = options;
   const { image, changes, coordinators } = parts;
   const { groups, transactions, internalTopics } = coordinators;
+
   const habits = options.lasting(ClientHabits);
   habits.image = image;
   const usesZooKeeper = config.emulated?.usesZooKeeper === true;
@@ -146,9 +147,11 @@ export function newBrokerApis(options: BrokerApisOptions, parts: ServingParts): 
   const sparedClients = config.hasShortcuts
     ? new SparedClients({ habits, autoCreated, libraries, usesZooKeeper, logger: logger.child('apis') })
     : undefined;
+
   const fetchNotes = options.lasting(FetchNotes);
   fetchNotes.image = image;
   fetchNotes.completeFromMs = clock.nowMs();
+
   const transactionSettings = {
     verificationEnabled: () => brokerConfig.current.boolean('transaction.partition.verification.enable'),
     retryBackoffMs: config.number('add.partitions.to.txn.retry.backoff.ms'),
@@ -162,12 +165,14 @@ export function newBrokerApis(options: BrokerApisOptions, parts: ServingParts): 
       NO_LEADER,
     peers: parts.peers,
   });
+
   const eventServices = {
     events,
     partitions: parts.partitions,
     transactions,
     maxTimeoutMs: config.number('transaction.max.timeout.ms'),
   };
+
   const metadata = metadataView(options, image);
   const services: ApiServices = {
     metadata,
@@ -272,6 +277,7 @@ export function newBrokerApis(options: BrokerApisOptions, parts: ServingParts): 
     newLeaders: coordinators.newLeaders,
   };
   const table = createApiTable(services);
+
   const shared = {
     authorizer: options.authorizer,
     table,
@@ -295,8 +301,10 @@ export function newBrokerApis(options: BrokerApisOptions, parts: ServingParts): 
     logger: logger.child('apis'),
     onBrokenInvariant: options.onBrokenInvariant,
   } satisfies DispatchOptions;
+
   const permissionsOf: Authorizer['permissionsOf'] = (connection, apiName, clientId) =>
     connection.isOwner === true ? ALL_PERMISSIONS : options.authorizer.permissionsOf(connection, apiName, clientId);
+
   const interception = new Interception();
   const watch = new AdvertisedAddressWatch({ events, metadata, clock });
   const recognizing = withObservers(shared.observers, libraries.observers());
@@ -307,6 +315,7 @@ export function newBrokerApis(options: BrokerApisOptions, parts: ServingParts): 
     ),
     groupObservers(options.lasting(GroupNotes), image, clock),
   );
+
   const served = listenerApis(options, parts, table, libraries);
   const oldClients = oldClientDispatch(config, served.table, {
     ...services,
@@ -317,6 +326,7 @@ export function newBrokerApis(options: BrokerApisOptions, parts: ServingParts): 
     topicSettings: parts.topicSettings,
   });
   const listening = { ...shared, ...oldClients, observers, unlisted: served.unlisted, interception };
+
   const release = emulatedRelease(config);
   const dispatch =
     release === null
@@ -330,6 +340,7 @@ export function newBrokerApis(options: BrokerApisOptions, parts: ServingParts): 
           timeBudget: options.requestBudget,
           isOwnNode: isOttlaBroker,
         });
+
   return {
     table,
     interception,

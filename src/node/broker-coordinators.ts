@@ -106,10 +106,12 @@ export class BrokerCoordinators {
     this.#options = options;
     this.#partitions = partitions;
     this.#image = image;
+
     this.internalTopics = this.#newInternalTopics(broker.changes);
     const { coordinator, store } = this.#newShareState(peers);
     this.shareCoordinator = coordinator;
     this.#shareState = store;
+
     const streams = streamsGroupConfig(options, image);
     this.groups = this.#newGroups(streams);
     this.unassigned = new UnassignedPartitionWatch({ ...options, groups: this.groups, image });
@@ -120,6 +122,7 @@ export class BrokerCoordinators {
       clock: options.clock,
       keepsDescriptions: options.config.textOrNull('group.streams.topology.description.plugin.class') !== null,
     });
+
     const endOffsets = new EndOffsets({ brokerId: options.config.nodeId, partitions, peers, image });
     this.newLeaders = new NewLeaders({ brokerId: options.config.nodeId, peers, timer: options.timer });
     this.shareGroups = new ShareGroupService({
@@ -132,6 +135,7 @@ export class BrokerCoordinators {
       timeBudget: options.timeBudget,
       logger: options.events.limitedLogger('coordinator'),
     });
+
     this.markers = new TransactionMarkers({
       groupTopic: GROUP_METADATA_TOPIC,
       groups: this.groups,
@@ -277,6 +281,7 @@ export class BrokerCoordinators {
     const onInitialDelay = (delay: InitialDelay): void => {
       if (!config.hasShortcuts) this.#options.lasting(DelayNotes).add(delay);
     };
+
     return new GroupCoordinatorService({
       config: {
         minSessionTimeoutMs: config.number('group.min.session.timeout.ms'),

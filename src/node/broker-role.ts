@@ -254,6 +254,7 @@ export class BrokerRole {
     const node = this.#node;
     const { platform, sockets } = node;
     const { storage, logDirectories } = this.#options;
+
     return new BrokerParts({
       config: node.config,
       brokerConfig: node.brokerConfig,

@@ -83,6 +83,7 @@ export class BrokerTestkit implements TestkitNode {
     this.#options = options;
     this.#parts = parts;
     this.#apis = apis;
+
     this.nodeId = options.config.nodeId;
     this.ephemeral = options.ephemeral;
     this.config = options.config;
@@ -95,6 +96,7 @@ export class BrokerTestkit implements TestkitNode {
     this.ages = options.ages;
     this.timeBudget = options.timeBudget;
     this.lasting = options.lasting;
+
     this.clusterId = options.clusterId;
     this.controller = options.controller;
     this.quorum = options.quorum;
@@ -114,8 +116,10 @@ export class BrokerTestkit implements TestkitNode {
     this.isStartupUser = options.isStartupUser;
     this.interception = apis.interception;
     this.habits = apis.habits;
+
     this.stopped = this.#stop.signal;
     setMaxListeners(0, this.stopped);
+
     this.#peerLinks = new PeerLinks(options.testkitClients());
     this.cluster =
       options.embeddedCluster?.() ??

@@ -136,6 +136,7 @@ export class BrokerParts {
       image: () => this.#image,
       clients: options.peerClients,
     });
+
     this.#isrChanges = this.#newIsrChanges();
     this.#fetchers = this.#newFetchers();
     this.#partitions = this.#newPartitions();
@@ -145,6 +146,7 @@ export class BrokerParts {
       sessionsMax: options.config.number('max.incremental.fetch.session.cache.slots'),
       evictionMs: FETCH_SESSION_EVICTION_MS,
     });
+
     const { clientChannel: channel, clock, timer, config } = options;
     const timeoutMs = config.number('request.timeout.ms');
     const image = () => this.#image;
@@ -159,6 +161,7 @@ export class BrokerParts {
       brokerDefaults: () => newTopicDefaults(options.brokerConfig.current),
     });
     this.changes = changes;
+
     const topicSettings = this.#topicSettings;
     const unlistedApi = (apiKey: number) => (apiKey === LINK_API_KEY ? this.testkit.linkApi : undefined);
     const schemaChecks: SchemaChecks = {
@@ -180,6 +183,7 @@ export class BrokerParts {
       assignedMembers: () => assignedMembers(this.testkit),
       ...this.#services,
     });
+
     // The first request creates the APIs, and so loads their part of the bundle.
     let created: BrokerApis | undefined;
     let history: ConnectionHistory | undefined;
@@ -188,6 +192,7 @@ export class BrokerParts {
       if (created !== undefined) return created;
       created = newBrokerApis(options, parts());
       created.interception.presence = options.lasting(ClientPresence);
+
       if (options.config.isExplainLogEnabled) {
         this.#stalledGroups = new StalledGroupWatch({
           clock: options.clock,
@@ -198,6 +203,7 @@ export class BrokerParts {
           examine: (groupIds) => logFindings(this.testkit, groupIds),
         });
       }
+
       if (options.config.isFastRejoinEnabled) {
         history = options.lasting(ConnectionHistory);
         const { clock, timer, events } = options;
@@ -207,8 +213,10 @@ export class BrokerParts {
         const removals = options.lasting(Removals);
         created.interception.presence.observer = new MemberWatch({ clock, timer, events, removals, check });
       }
+
       return created;
     };
+
     this.dispatch = (frame, connection) => {
       const reply = apis().dispatch(frame, connection);
       history?.note(frame, connection, nowMs);

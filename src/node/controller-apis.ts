@@ -24,6 +24,7 @@ export function newControllerDispatch(node: NodeContext, quorum: MetadataQuorum)
   const { clock, timer } = node.platform;
   const { timeBudget } = node.sockets;
   const { clusterId, controller } = quorum;
+
   const dispatchOptions = {
     partitionCount: () => quorum.image.partitionCount,
     authorizer: node.authorizer,
@@ -34,6 +35,7 @@ export function newControllerDispatch(node: NodeContext, quorum: MetadataQuorum)
     logger: node.logger.child('apis'),
     onBrokenInvariant: node.fatal,
   };
+
   const services = {
     controller,
     quorum: quorumReplica(quorum),
@@ -60,11 +62,13 @@ export function newControllerDispatch(node: NodeContext, quorum: MetadataQuorum)
       dialledHost: null,
     },
   };
+
   const forwarded = createDispatch({
     ...dispatchOptions,
     authorizer: node.authorization.forwardedAuthorizer,
     table: createForwardedApiTable(services),
   });
+
   const table = createControllerApiTable({
     ...services,
     configs: configsView(() => quorum.image),
@@ -94,6 +98,7 @@ export function newControllerDispatch(node: NodeContext, quorum: MetadataQuorum)
     quorumFetchMaxBytes: config.number('controller.quorum.fetch.max.bytes'),
     quorumFetchSnapshotMaxBytes: config.number('controller.quorum.fetch.snapshot.max.bytes'),
   });
+
   const mayActAsBroker = (peer: ConnectionContext): boolean => hasClusterAction(node.authorizer, peer);
   // These observers record topic events only for clients that connect to the controller directly. Requests from brokers
   // are skipped, because a broker itself reports the requests that it forwards and the topics that it creates.
@@ -104,6 +109,7 @@ export function newControllerDispatch(node: NodeContext, quorum: MetadataQuorum)
       if (!isFromBroker) observe(request, response, context);
     });
   }
+
   const dispatch = createDispatch({ ...dispatchOptions, table, observers });
   return (frame, peer) => {
     // A SASL listener dispatches one ApiVersions request before the login. That unauthenticated request must not count

@@ -118,6 +118,7 @@ export class Monitoring {
   async start(): Promise<void> {
     const { endpoint, logger, nodeId, clusterId, clock, timer, random, telemetryMaxBytes } = this.#options;
     if (endpoint === null) return;
+
     const [{ MonitoringServer }, { loadExposition }, { buildMetrics, processMetrics }, { openProcessView }] =
       await Promise.all([
         import('./monitoring/monitoring-server.ts'),
@@ -125,9 +126,11 @@ export class Monitoring {
         import('./monitoring/process-metrics.ts'),
         import('./monitoring/process-view.ts'),
       ]);
+
     // The exposition module is loaded before anything is opened. Loading throws if the module's npm package is missing,
     // and this order leaves nothing to close in that case.
     const exposition = loadExposition(this.#sources, timer);
+
     const telemetry = new ClientTelemetry({ clock, timer, random, logger, maxBytes: telemetryMaxBytes });
     this.#telemetry = telemetry;
     const view = openProcessView();
@@ -143,6 +146,7 @@ export class Monitoring {
       processMetrics(view),
       telemetry.collect,
     );
+
     try {
       this.#server = await MonitoringServer.start({
         ...endpoint,

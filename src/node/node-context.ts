@@ -89,14 +89,18 @@ export class NodeContext {
     this.fatal = fatal;
     this.ages = ages;
     this.lasting = lasting ?? new LastingStates();
+
     this.loggerLevels.setLevel('root', config.logLevel);
     this.logger = leveledLogger(logger, this.loggerLevels);
     this.notify = notify ?? ((line) => this.logger.child('config').warn(line));
+
     this.started = new StartedParts(this.logger, timer);
     this.events = new EventLog({ logger: this.logger, clock, timer }, this.lasting.get(KeptEvents));
     this.started.push({ name: 'event log', stop: () => this.events.close() });
+
     this.brokerConfig = new DynamicBrokerConfig(config);
     this.backgroundBudget = new TimeBudget({ clock, nextIteration, limitMs: BACKGROUND_BUDGET_MS });
+
     this.tls = new NodeTls({
       brokerConfig: this.brokerConfig,
       readFile: readSettingFile,
@@ -119,6 +123,7 @@ export class NodeContext {
       platform,
       logger: this.logger.child('net'),
     });
+
     this.sockets = new NodeSockets({
       tls: this.tls,
       sasl: this.sasl,
@@ -130,6 +135,7 @@ export class NodeContext {
       logger: this.events.limitedLogger('net'),
       events: this.events,
     });
+
     this.monitoring = new Monitoring({
       endpoint: config.metricsEndpoint,
       hostNames: config.httpHostNames,
@@ -141,6 +147,7 @@ export class NodeContext {
       random,
       logger: this.logger.child('http'),
     });
+
     this.authorization = new NodeAuthorization({
       config,
       embedded: authorizer,
@@ -149,6 +156,7 @@ export class NodeContext {
       logger: this.logger.child('config'),
     });
     this.authorizer = this.authorization.authorizer;
+
     this.clientQuotas = newClientQuotas(config, clock, this.events);
     this.requestMonitor = new RequestMonitor({
       clock,

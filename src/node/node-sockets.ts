@@ -72,6 +72,7 @@ export class NodeSockets {
       listeners.map(({ name }) => name),
       platform.clock,
     );
+
     const server = new SocketServer({
       listeners: listeners.map(
         ({ name, securityProtocol, bindAddresses, fallbackAddress, hasLoopbackAlias, port }) => ({
@@ -105,6 +106,7 @@ export class NodeSockets {
       logger,
       events: this.#options.events,
     });
+
     this.#settings.attachServer(limits, server);
     return server;
   }

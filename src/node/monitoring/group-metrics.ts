@@ -42,6 +42,7 @@ export function groupMetrics(
 ): MetricSource {
   return async (samples) => {
     const { groups: listed } = await groups.listGroups([], []);
+
     const countByKind = new Map<string, number>();
     for (const { groupType, groupState } of listed) {
       const kind = `${groupType} ${groupState}`;
@@ -51,15 +52,18 @@ export function groupMetrics(
       const [protocol, state] = kind.split(' ');
       samples.add('kafka_server_group_coordinator_metrics_group_count', count, { protocol: protocol!, state: state! });
     }
+
     const share = shareOptions === undefined ? null : new ShareGroupScrape(shareOptions, samples);
     if (streams !== undefined) {
       samples.add('kafka_server_group_coordinator_metrics_streams_group_rebalance_total', streams.rebalanceCount);
     }
+
     let remaining = limits.offsets;
     let incompleteGroups = 0;
     for (const { groupId, groupType } of listed.slice(0, limits.groups)) {
       // Describing all groups can take more than 50 ms, so the loop is time-sliced.
       if (timeBudget.isSpent()) await timeBudget.nextIteration();
+
       const described =
         groupType === 'classic'
           ? await groups.describeGroups([groupId], DESCRIBE_VERSION)
@@ -74,6 +78,7 @@ export function groupMetrics(
         samples.add('kafka_consumergroup_members', streamsMembers, { consumergroup: groupId });
       const isShare = groupType === 'share' && share !== null;
       if (isShare) share.addMembers(groupId);
+
       // Stop fetching offsets once the limit is exceeded, so that the limit bounds the work as well as the output.
       let added: number | null = null;
       const weight = 1 + Math.floor(groupId.length / ID_LENGTH_PER_OFFSET);
@@ -86,6 +91,7 @@ export function groupMetrics(
       remaining -= (added ?? 0) * weight;
       if (added === null || remaining < 0) incompleteGroups++;
     }
+
     share?.end();
     samples.add('ottla_metrics_omitted_groups', Math.max(0, listed.length - limits.groups), { limit: 'groups' });
     samples.add('ottla_metrics_omitted_groups', incompleteGroups, { limit: 'offsets' });

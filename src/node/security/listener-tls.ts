@@ -45,6 +45,7 @@ export async function loadListenerTls(
     settings,
     listener.securityProtocol,
   );
+
   const material = await loadKeyMaterial(settings, readFile);
   if (listener.isBound && material.keyPem === null) {
     throw settingError(
@@ -55,6 +56,7 @@ export async function loadListenerTls(
       'ssl.keystore.certificate.chain',
     );
   }
+
   const contextFor = (offer: TlsPolicy) => {
     try {
       return newTlsContext(material, { ...offer, allowsWeakCertificates: listener.allowsWeakCertificates });
@@ -66,17 +68,20 @@ export async function loadListenerTls(
       throw unusable(settings, material, tlsErrorText(error as Error)); // node:tls throws nothing but errors
     }
   };
+
   const server = {
     context: contextFor({ ...incoming, verifiesClients: clientAuth !== 'none' }),
     clientAuth,
     mapPrincipal,
   };
   const client = { context: contextFor(outgoing), verifiesHostName };
+
   if (listener.isBound) {
     // A trial handshake detects cipher suites that do not fit the type of the key.
     const cause = await trialHandshake({ ...server, clientAuth: 'none' });
     if (cause !== null) throw unusable(settings, material, `a trial handshake failed because ${cause}`);
   }
+
   const warnings = listener.isBound ? clientAuthWarnings(settings, clientAuth, material) : [];
   if (listener.allowsWeakCertificates) {
     warnings.push(

@@ -113,6 +113,7 @@ export class NodePeers {
     const { config, jaasFile, platform } = this.#options;
     const { name, securityProtocol } = this.#listener(listener);
     if (!usesSasl(securityProtocol)) return;
+
     const setting = MECHANISM_SETTINGS[listener];
     const mechanism = config.text(setting);
     if (!isSaslMechanism(mechanism)) {
@@ -126,6 +127,7 @@ export class NodePeers {
       this.#logins.set(listener, { login, source: 'the JAAS configuration' });
       return;
     }
+
     const settings = new ListenerSettings(config, name, mechanism);
     const enabled = settings.list('sasl.enabled.mechanisms');
     const isServed = enabled.includes(mechanism) || (mechanism === 'PLAIN' && nodeLoginOf(config, name) !== undefined);
@@ -137,6 +139,7 @@ export class NodePeers {
         settings.nameAsSet('sasl.enabled.mechanisms'),
       );
     }
+
     try {
       const module = findLoginModules(settings, mechanism, jaasFile)[0]!;
       const postTo = (url: URL) => this.#tokenPoster(url, module, settings);

@@ -88,6 +88,7 @@ export class NodeSasl {
   async start(): Promise<void> {
     const { brokerConfig, platform, logger } = this.#options;
     if (this.#listenerNames.length === 0) return this.#checkPins();
+
     this.#jwks = new JwksEndpoints(platform, logger, allowsWeakCertificates(brokerConfig.node.settings));
     const settings = brokerConfig.current;
     const terms = this.#options.lasting?.get(LoginTerms) ?? new LoginTerms();
@@ -99,6 +100,7 @@ export class NodeSasl {
       // Current Linux distributions still ship such a librdkafka, so a broker with shortcuts accepts it in any profile.
       remedy: node.hasShortcuts || servesOldClients(node) ? null : oldClientRemedy(node),
     });
+
     for (const name of this.#listenerNames) {
       const mechanisms = this.#build(settings, name, (message) => logger.warn(message));
       const own = new ListenerSettings(settings, name);
@@ -119,10 +121,12 @@ export class NodeSasl {
         timer: platform.timer,
       });
     }
+
     this.#checkPins();
     brokerConfig.addCheck((next) => this.#check(next));
     for (const name of unprefixedJaasNames(settings)) logger.warn(unprefixedProblem(name));
     this.#reviewJaasFile();
+
     await this.#jwks.load();
   }
 

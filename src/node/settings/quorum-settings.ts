@@ -73,6 +73,7 @@ export function quorumSettings(
   events: EventSink,
 ): QuorumSettings {
   const controllerListenerName = config.controllerListenerNames[0] ?? 'CONTROLLER';
+
   return {
     staticVoters:
       config.quorumVoters.length === 0
