@@ -180,6 +180,7 @@ export class DirectoryReports {
       }
       if (this.#cordoned === cordonedLogDirs) this.#cordoned = null;
     }
+
     const sent = [...this.#assignments].slice(0, ASSIGNMENTS_PER_REQUEST_MAX);
     if (sent.length === 0) return;
     const response = await controller.assignReplicasToDirs({
@@ -187,6 +188,7 @@ export class DirectoryReports {
       directories: groupByDirectory(sent.map(([, one]) => one)),
     });
     if ('error' in response) throw new Error(`${response.error}: ${response.message}`);
+
     const accepted = new Set<string>();
     for (const { topics } of response) {
       for (const { topicId, partitions } of topics ?? []) {
@@ -195,6 +197,7 @@ export class DirectoryReports {
         }
       }
     }
+
     for (const [key, assignment] of sent) {
       if (this.#assignments.get(key) === assignment) this.#assignments.delete(key);
       // A rejected assignment is not retried, because the replica no longer exists.

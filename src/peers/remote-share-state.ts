@@ -118,6 +118,7 @@ async function exchange(
       })),
     })),
   });
+
   switch (kind) {
     case 'initialize': {
       const api = { request: initializeShareGroupStateRequest, response: initializeShareGroupStateResponse };
