@@ -326,6 +326,7 @@ export class MetadataQuorum {
       settings: this.#options.settings,
       bootstrapRecords: readBootstrapRecords(fileSystem, directory),
     });
+
     const endpoints = this.#options.controllerListeners.map(({ name, host, port }) => ({ name, host, port }));
     const { clusterId, clients, requestTimeoutMs, fetchMaxBytes, fetchSnapshotMaxBytes } = this.#options;
     this.#transport = new NodeRaftTransport({
@@ -333,6 +334,7 @@ export class MetadataQuorum {
       sender: { clusterId, endpoints, fetchMaxWaitMs: FETCH_MAX_WAIT_MS, fetchMaxBytes, fetchSnapshotMaxBytes },
       requestTimeoutMs,
     });
+
     const stateStore = new QuorumStateFile(fileSystem, metadataLog.directory);
     const storedVoterIds = staticVoters === null ? stateStore.staticVoterIds() : [];
     this.#driver = await RaftDriver.open({
@@ -361,12 +363,14 @@ export class MetadataQuorum {
       logger: this.#options.logger.child('raft'),
       onFatal: (error) => this.#fatal(error),
     });
+
     if (this.#options.beforeStart) await this.#options.beforeStart(this);
     const driver = this.#driver;
     this.#loader.addListener(() => {
       this.#noteCatchUp();
       this.#registrations.check();
     });
+
     if (!this.isSoleVoter) {
       this.#refuseUnreachableQuorum(storedVoterIds);
       driver.start();
