@@ -99,6 +99,7 @@ export class RaftDriver {
     this.#log = options.log;
     const { self, listenerName, endpoints, bootstrapServers, random, timer, requestTimeoutMs: timeoutMs } = options;
     this.peers = new QuorumPeers({ self, listenerName, endpoints, bootstrapServers, random });
+
     this.#waitingRequests = new WaitingRequests(timer);
     this.#fetchService = new FetchService({
       log: options.log,
@@ -110,6 +111,7 @@ export class RaftDriver {
       failed: (error) => this.#fatal(error),
       logger: options.logger,
     });
+
     this.#delivery = new CommitDelivery({
       listener: options.listener,
       highWatermark: () => this.#core.highWatermark,
@@ -122,6 +124,7 @@ export class RaftDriver {
       // with the latest voter set.
       votersChanged: (voters) => this.#core?.setVoters(voters, options.clock.monotonicMs()),
     });
+
     this.#ownVoter = new OwnVoterUpkeep(options, {
       quorum: () => this.#quorum,
       core: () => this.#core,
@@ -401,6 +404,7 @@ export class RaftDriver {
       const { kraftVersion, voters } = this.#quorum;
       this.#options.stateStore.write(last.state, { kraftVersion, voterIds: voters.voterIds });
     }
+
     for (const effect of effects) {
       switch (effect.kind) {
         case 'persistQuorumState':

@@ -88,12 +88,14 @@ export class VoterChanges {
           `but has only [${endpoints.join(', ')}].`,
       );
     }
+
     return this.#exclusively('adding', async ({ voters, kraftVersion }, leaderEpoch) => {
       const key = keyText({ replicaId: voter.voterId, directoryId: voter.directoryId });
       if (voters.voter(voter.voterId) !== undefined) {
         const text = `Cannot add voter ${key}: its id is in use. The voters are ${setText(voters)}.`;
         return failed('DUPLICATE_VOTER', text);
       }
+
       let kraftVersions: { readonly min: number; readonly max: number };
       try {
         kraftVersions = await this.#leader.kraftVersions(address);
@@ -111,6 +113,7 @@ export class VoterChanges {
             `uses ${kraftVersion}.`,
         );
       }
+
       // During the await, another replica may have become the leader and changed the voters.
       if (this.#leader.leadership()?.leaderEpoch !== leaderEpoch) return notLeader;
       if (!this.#leader.isCaughtUp({ replicaId: voter.voterId, directoryId: voter.directoryId })) {
@@ -119,6 +122,7 @@ export class VoterChanges {
           `Cannot add voter ${key}: it has not caught up with the leader. Retry later.`,
         );
       }
+
       const committed = this.#leader.append({ voters: voters.adding({ ...voter, kraftVersions }) });
       if (options.ackWhenCommitted) return this.#within(options.timeoutMs, committed);
       committed.catch(() => {});
