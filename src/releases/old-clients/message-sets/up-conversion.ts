@@ -18,11 +18,13 @@ export type TopicRules = MessageLimits & Pick<ValidationOptions, 'compressionTyp
 export function* upConvert(bytes: Buffer, rules: TopicRules): Steps<Buffer | null> {
   const set = yield* openMessageSet(bytes, rules);
   if (set === null) return null;
+
   const wanted = rules.compressionType === 'producer' ? set.compressionType : rules.compressionType;
   const type = wanted === 'uncompressed' ? 'none' : wanted;
   const level = type === 'none' || type === 'snappy' ? null : rules.compressionLevels[type];
   const output = new CompressedOutput(type, level);
   const writer = new RecordWriter(Math.min(bytes.length, output.pieceSize));
+
   let baseTimestamp: Long = header.NO_TIMESTAMP;
   let maxTimestamp: Long = header.NO_TIMESTAMP;
   let isLogAppendTime = false;
@@ -31,15 +33,18 @@ export function* upConvert(bytes: Buffer, rules: TopicRules): Steps<Buffer | nul
       yield;
       continue;
     }
+
     const { timestamp, key, value } = message;
     if (timestamp < header.NO_TIMESTAMP) throw invalidRecord(`the timestamp ${timestamp} is negative`);
     if (writer.recordCount === 0) baseTimestamp = timestamp;
     if (timestamp > maxTimestamp) maxTimestamp = timestamp;
     isLogAppendTime ||= message.isLogAppendTime;
+
     writer.append(subtractLongs(timestamp, baseTimestamp), writer.recordCount, key, value, []);
     if (writer.pendingSize >= output.pieceSize) yield* flush(writer, output, rules);
     else if (writer.recordCount % CHEAP_ITEMS_PER_STEP === 0) yield;
   }
+
   const fields = {
     baseOffset: 0,
     lastOffset: writer.recordCount - 1,
