@@ -518,6 +518,7 @@ export class HostedPartitions implements PartitionLookup {
         logs.deleteLog(topic.name, index);
         log = undefined;
       }
+
       const known = log !== undefined;
       const config = logConfig(topic.name);
       // An existing replica has all its records locally, so it keeps working and can be reassigned.
@@ -526,6 +527,7 @@ export class HostedPartitions implements PartitionLookup {
         this.#openLater(topic, index, state);
         return null;
       }
+
       // The topic's configs may have changed since the log was opened.
       log?.updateConfig(config);
       log ??= logs.createLog({
@@ -535,6 +537,7 @@ export class HostedPartitions implements PartitionLookup {
         config,
         directoryId: assignedDirectory(state, brokerId) ?? ZERO_UUID,
       });
+
       return new Partition({
         topic: topic.name,
         partition: index,

@@ -469,12 +469,14 @@ export class ReplicaFetcher {
       this.#backOff(followed, error);
       return null;
     }
+
     if (data.divergingEpoch.epoch >= 0) {
       return this.#truncateTo(followed, truncationOffset(partition, data.divergingEpoch));
     }
     if (endsUnchecked(partition, data.logStartOffset)) {
       return this.#awaitTruncation(followed, partition.truncateFullyAndStartAt(data.logStartOffset));
     }
+
     const { records } = data;
     let written: Promise<void> | null = null;
     if (records !== null && records.length > 0) {
@@ -493,6 +495,7 @@ export class ReplicaFetcher {
       this.#options.throttle.copied(partition, records.length);
       if (appended.kind === 'appended') written = this.#written(followed, appended);
     }
+
     followed.failingSinceMs = null;
     partition.leaderOffsets({ highWatermark: data.highWatermark, logStartOffset: data.logStartOffset });
     return written;

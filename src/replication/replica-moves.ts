@@ -116,6 +116,7 @@ export class ReplicaMoves {
     const target = directories.directory(path);
     if (target === undefined) return 'KAFKA_STORAGE_ERROR';
     if (directories.isCordoned(path)) return 'INVALID_REPLICA_ASSIGNMENT';
+
     const found = partitions.find(topic, partition);
     if (found === 'KAFKA_STORAGE_ERROR') return found;
     const finishing = this.#finishing(topic, partition);
@@ -124,10 +125,12 @@ export class ReplicaMoves {
       finishing.nextPath = path;
       return 'NONE';
     }
+
     const future = directories.future(topic, partition);
     if (found instanceof Partition && future !== undefined && future.directory !== target) {
       this.#cancel(found, future.log);
     }
+
     if (!(found instanceof Partition)) {
       directories.prefer(topic, partition, path);
       return found === 'NOT_LEADER_OR_FOLLOWER' ? 'REPLICA_NOT_AVAILABLE' : found;
@@ -136,6 +139,7 @@ export class ReplicaMoves {
     // An offline directory may already hold a future log of this partition. Refuse the move, because a partition must
     // never have two future logs.
     if (directories.offlinePaths.size > 0) return 'KAFKA_STORAGE_ERROR';
+
     try {
       const { topicId, log } = found;
       this.#start(found, target.createFutureLog({ topic, partition, topicId, config: log.config }), target);
