@@ -46,13 +46,16 @@ export async function acquireRecords(
   let foundNothing = false;
   // Reading only forwards keeps the batches of the response in offset order.
   let fromOffset: Offset = 0;
+
   while (count < maxRecords) {
     if (fromOffset > 0 && timeBudget.isSpent()) {
       if (count > 0) break;
       await timeBudget.nextIteration();
     }
+
     const fetchOffset = share.nextFetchOffset(fromOffset);
     if (fetchOffset === null || fetchOffset >= endOffset) break;
+
     const wantedCount = Math.min(maxRecords - count, inFlightLimit);
     const bytesLeft = request.maxBytes - batches.sizeInBytes;
     const wantedBytes = Math.max(readSize(share, wantedCount), foundNothing ? FIRST_READ_BYTES : 0);
@@ -71,6 +74,7 @@ export async function acquireRecords(
     } else {
       read = pending;
     }
+
     if (read.kind === 'failed') {
       // Retention may have overtaken the read.
       if (read.error === 'OFFSET_OUT_OF_RANGE' && fetchOffset < share.log.log.logStartOffset) continue;
@@ -82,12 +86,14 @@ export async function acquireRecords(
       buffers?.give(read.records);
       break;
     }
+
     const aborted = readsCommitted ? abortedTransactions(share, fetchOffset, read.nextOffset) : [];
     if (aborted === null) {
       buffers?.give(read.records);
       if (count > 0) break;
       return 'KAFKA_STORAGE_ERROR';
     }
+
     const excerpt = excerptOf(read, aborted);
     share.sizeEstimate = { bytesPerOffset: excerpt.bytesPerOffset, largestBatchSize: excerpt.largestBatchSize };
     const choice = share.acquire(excerpt, { memberId, mode, maxRecords, batchSize, acquiredCount: count });
@@ -96,10 +102,12 @@ export async function acquireRecords(
       ranges.push({ firstOffset, lastOffset, deliveryCount });
       count += sizeOf({ firstOffset, lastOffset });
     }
+
     if (choice.isThrottled) break;
     foundNothing = excerpt.batches.length === 0;
     fromOffset = read.nextOffset;
   }
+
   return { records: batches.finish(), ranges, count };
 }
 

@@ -143,6 +143,7 @@ export class ShareFetch {
         results.push(emptyResult(partition, 'NONE'));
         continue;
       }
+
       const acquired = await acquireRecords(this.#dependencies, share, {
         memberId: session.memberId,
         mode,
@@ -158,6 +159,7 @@ export class ShareFetch {
         results.push(emptyResult(partition, acquired));
         continue;
       }
+
       const { records, ranges, count } = acquired;
       maxRecords -= count;
       maxBytes -= records.length;
@@ -165,6 +167,7 @@ export class ShareFetch {
       results.push({ partition, error: 'NONE', records, ranges, source: share });
       if (maxRecords > 0 && this.#targets.length > 1 && timeBudget.isSpent()) await timeBudget.nextIteration();
     }
+
     return results;
   }
 
