@@ -205,6 +205,7 @@ function structDecoder(file: SourceFile, name: string, fields: Fields, version: 
     const lines: string[] = [];
     const tagged: string[] = [];
     const hasArray = shapes.some(({ field, present }) => present && field.type.kind === 'array');
+
     shapes.forEach((shape, index) => {
       const local = `v${index}`;
       if (!shape.present || shape.tag !== undefined) {
@@ -222,10 +223,12 @@ function structDecoder(file: SourceFile, name: string, fields: Fields, version: 
         if (hasArray && isId(shape)) lines.push(`r.weighId(${local});`);
       }
     });
+
     if (hasArray && shapes.some(isId)) {
       lines.unshift('const weight = r.weight;');
       lines.push('r.weight = weight;');
     }
+
     const object = shapes.map((shape, index) => `${shape.name}: v${index}`).join(', ');
     if (!flexible) return `${file.parameters('r')} {\n${lines.join('\n')}\nreturn { ${object} };\n}`;
     return `${file.parameters('r')} {
@@ -326,6 +329,7 @@ function structEncoder(file: SourceFile, name: string, fields: Fields, version: 
         );
         continue;
       }
+
       if (shape.tag !== undefined) {
         tagged.push(
           `if (o.${shape.name} !== undefined && !runtime.isDefault(${file.field(field)}, o.${shape.name})) {
@@ -336,11 +340,13 @@ function structEncoder(file: SourceFile, name: string, fields: Fields, version: 
         );
         continue;
       }
+
       const missing = defaultSource(file, field);
       lines.push(
         `{ let v = o.${shape.name}; if (v === undefined) v = ${missing};\n${writeSource(file, name, shape, version)} }`,
       );
     }
+
     if (flexible) {
       if (tagged.length === 0) {
         lines.push('if (o.unknownTaggedFields === undefined) w.int8(0);');
@@ -351,6 +357,7 @@ function structEncoder(file: SourceFile, name: string, fields: Fields, version: 
         lines.push('else runtime.writeTagged(w, known, o.unknownTaggedFields);');
       }
     }
+
     return `${file.parameters('w, o')} {\n${lines.join('\n')}\n}`;
   });
 }

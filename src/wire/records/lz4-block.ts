@@ -40,11 +40,13 @@ export function compressBlock(
   let from = start;
   let misses = 0;
   hashTable.fill(0);
+
   while (from < searchEnd) {
     const word = source[from]! | (source[from + 1]! << 8) | (source[from + 2]! << 16) | (source[from + 3]! << 24);
     const slot = Math.imul(word, 0x9e3779b1) >>> (32 - HASH_BITS);
     let match = hashTable[slot]! - 1 + start;
     hashTable[slot] = from - start + 1;
+
     if (
       match < start ||
       source[match] !== source[from] ||
@@ -57,11 +59,13 @@ export function compressBlock(
       from += 1 + (misses++ >>> 6);
       continue;
     }
+
     misses = 0;
     while (from > anchor && match > start && source[from - 1] === source[match - 1]) {
       from--;
       match--;
     }
+
     const distance = from - match;
     let matchEnd = from + 4;
     match += 4;
@@ -69,11 +73,13 @@ export function compressBlock(
       matchEnd++;
       match++;
     }
+
     to = writeSequence(source, anchor, from, distance, matchEnd - from, target, to, limit);
     if (to < 0) return 0;
     from = matchEnd;
     anchor = matchEnd;
   }
+
   to = writeLastLiterals(source, anchor, end, target, to, limit);
   return to < 0 ? 0 : to - position;
 }

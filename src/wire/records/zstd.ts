@@ -121,6 +121,7 @@ function readFrame(source: Buffer, start: number, blocksMax: number): Frame {
     return { skippable: true, end, sizeMin: 0, sizeMax: 0, blocksSizeMax: 0, blockCount: 0 };
   }
   if (magic !== FRAME_MAGIC) throw corrupt('not a zstd frame');
+
   const descriptor = integer(source, start + 4, 1);
   const singleSegment = (descriptor & SINGLE_SEGMENT) !== 0;
   const dictionaryIdSize = [0, 1, 2, 4][descriptor & 3]!;
@@ -131,6 +132,7 @@ function readFrame(source: Buffer, start: number, blocksMax: number): Frame {
     contentSize = integer(source, position, contentSizeSize) + (contentSizeSize === 2 ? 256 : 0);
     position += contentSizeSize;
   }
+
   let sizeMin = 0;
   let sizeMax = 0;
   let blockCount = 0;
@@ -146,9 +148,11 @@ function readFrame(source: Buffer, start: number, blocksMax: number): Frame {
     if (type !== 2) sizeMin += size;
     sizeMax += type === 2 ? BLOCK_SIZE_MAX : size;
   }
+
   if ((descriptor & 4) !== 0) position += 4;
   if (position > source.length) throw corrupt('the stream is truncated');
   if (contentSize > sizeMax) throw corrupt('the content is shorter than the frame header declares');
+
   return contentSize >= 0
     ? {
         skippable: false,
