@@ -64,16 +64,19 @@ export function banner(
   const bootstrapServers = brokers.map((broker) => broker.bootstrapServers).join(',');
   const first = firstAddress(bootstrapServers);
   const isCluster = brokers.length > 1;
+
   const status = isPublished ? `${command} status --port ${first.port}` : null;
   const stop = isPublished ? `${command} stop --port ${first.port}` : killCommand(pid);
   const canLogIn = client !== null && (client.username === null || client.saslMechanism !== null);
   const firstSteps = isBroker && (isPlaintext || canLogIn) ? clientCommands(command, first, client) : [];
+
   const url = `${usesTls(securityProtocol) ? 'https' : 'http'}://${formatEndpoint(first)}`;
   const httpRows = [
     ['console', servesHttp ? url : null],
     ['registry', registryUrl],
     ['HTTP login', httpLogin === 'token' && (servesHttp || registryUrl !== null) ? TOKEN_ADVICE : null],
   ] as const;
+
   const lines = table([
     ...warningLines.map((line, index) => [index === 0 ? 'warning' : '', line] as const),
     ['bootstrap', bootstrapServers],
@@ -102,6 +105,7 @@ export function banner(
     ['stop', detached ? stop : `Ctrl-C   or   ${stop}`],
     ['', detached && process.platform === 'win32' ? REINSTALL_ADVICE : null],
   ]);
+
   const protocol = emulated === null ? `speaking Apache Kafka ${KAFKA_RELEASE}` : `emulating Apache Kafka ${emulated}`;
   return ['', `  Ottla ${version}, ${protocol}`, '', ...lines, ''].join('\n');
 }

@@ -100,6 +100,7 @@ export function parseCommandLine(
 ): CommandLine {
   let command: CommandLine = { kind: 'exit', code: 0 };
   let usageError = '';
+
   const program = new Command('ottla')
     .description('Ottla is a Kafka broker for development and tests.')
     .version(version, '-v, --version', 'print the version')
@@ -110,6 +111,7 @@ export function parseCommandLine(
         write(usageError);
       },
     });
+
   const startCommand: Command = program
     .command('start', { isDefault: true })
     .description('start a broker (the default)')
@@ -125,11 +127,13 @@ export function parseCommandLine(
     new Option('--detach', 'run in the background, and return when the broker serves').conflicts('managed'),
   );
   addManagedOptions(startCommand);
+
   const refuseMistypedArgument = (word: string): void => {
     const advice =
       adviceForStraySecret(word, args) ?? (args[0] === 'start' ? null : adviceForArgument(word, flagsOf(startCommand)));
     if (advice !== null) program.error(`error: ${usageText(args, advice)}`);
   };
+
   // A start that has only flags does not pay for defining the other commands.
   if (!isPlainStart(args)) {
     program.enablePositionalOptions(args[0] === 'run' || args[0] === 'check');
@@ -147,12 +151,14 @@ export function parseCommandLine(
     });
     configureHelp(program, startCommand);
   }
+
   try {
     const [first = '-'] = args;
     const target = program.commands.find((each) => each.name() === first) ?? startCommand;
     const swallowed = flagsSwallowedByNpm(args, flagsOf(target), environment);
     if (swallowed?.isCertain === true) program.error(`error: ${swallowed.message}`);
     else if (swallowed !== null) process.stderr.write(`warning: ${swallowed.message}\n`);
+
     // A mistyped command is detected before parsing, because the parser would report its options as unknown instead.
     if (!first.startsWith('-') && ![...COMMAND_NAMES, MEMBER_COMMAND].includes(first)) refuseMistypedArgument(first);
     parse(program);
@@ -176,6 +182,7 @@ function addOtherCommands(program: Command, args: readonly string[], select: (co
       select({ kind: 'status', selector: selectorOf(flags), json: flags.json ?? false });
     },
   );
+
   withSelection(program.command('stop').description('stop a broker or cluster, and wait for it to exit'))
     .option('--timeout <seconds>', 'stop waiting after this many seconds', parseSeconds, 60)
     .action((flags: SelectionFlags & { timeout: number }) => {
@@ -186,13 +193,16 @@ function addOtherCommands(program: Command, args: readonly string[], select: (co
         timeoutMs: flags.timeout * 1000,
       });
     });
+
   const named = (args[0] === 'help' ? args[1] : args[0]) ?? '';
   if (isClientCommand(named)) {
     addClientCommand(program, named, select);
   }
+
   program.command(MEMBER_COMMAND, { hidden: true }).action(() => {
     select({ kind: 'member' });
   });
+
   const formatCommand = program
     .command('format')
     .description("format a node's data directories, like kafka-storage.sh format")

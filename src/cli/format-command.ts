@@ -49,9 +49,11 @@ export function formatNode(
     (path) =>
       !fileSystem.exists(`${path}/${META_PROPERTIES}`) && foreignEntries(fileSystem, path, directories).length > 0,
   );
+
   // The user's file names the directories, and the process ends with this command.
   trustNamedDirectories(directories);
   const stored = refuseNewerRelease(fileSystem, [config.metadataLogDir]);
+
   const quorum = quorumOf(command, config);
   // The initial controllers include this node's directory id, so they restore its identity.
   if (quorum.kind !== 'initialControllers') {
@@ -67,6 +69,7 @@ export function formatNode(
       random,
     });
   }
+
   const formatted = formatStorage({
     fileSystem,
     nodeId: config.nodeId,
@@ -82,10 +85,12 @@ export function formatNode(
     nowMs,
     onFormatting: (line) => lines.push(line),
   });
+
   // This is no error, because launch scripts repeat the same command with --ignore-formatted at every start.
   const mismatch = releaseMismatch(printable(config.metadataLogDir), stored, command.releaseVersion ?? undefined);
   if (mismatch !== null) options.warn?.(`ottla: ${mismatch}`);
   for (const path of nonEmpty) options.warn?.(`ottla: ${printable(path)}: ${NON_EMPTY_WARNING}`);
+
   if (lines.length === 0 && formatted.directoryIds.size > 0) {
     // The launch scripts of the apache/kafka and Confluent images search the output for "already formatted".
     lines.push('Nothing to do: every log directory is already formatted.');

@@ -81,6 +81,7 @@ export function configureHelp(program: Command, start: Command): void {
     if (examples !== undefined) command.addHelpText('after', `\n${examplesText(examples)}`);
     if (['start', 'run', 'check'].includes(command.name())) command.configureHelp({ groupItems: groupFlags });
   }
+
   program.configureHelp({
     formatHelp: (_, help) => {
       const startHelp = start.helpInformation();
@@ -92,6 +93,7 @@ export function configureHelp(program: Command, start: Command): void {
       const width = Math.max(...[...summaries.keys()].map((name) => name.length));
       const rows = new Map([...summaries].map(([name, summary]) => [name, `  ${name.padEnd(width)}  ${summary}`]));
       const { sections, others } = grouped(rows, COMMAND_GROUPS);
+
       return [
         'Usage: ottla [start] [server.properties] [options]',
         '       ottla <command> [options]',

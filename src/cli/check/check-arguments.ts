@@ -73,6 +73,7 @@ export function defineCheck(
       'set this variable, or HOST,PORT variables, to a proxy for the address, and fail its writes; repeatable',
       collectText,
     );
+
   addDeliveryOptions(check)
     .option('--instances <count>', 'run this many copies of the service', wholeNumber(1, INSTANCES_MAX), 1)
     .addOption(
@@ -83,8 +84,10 @@ export function defineCheck(
     .option('--strict', 'make a PASS that left something untested INCONCLUSIVE')
     .option('--fail-on-warning', 'FAIL if the service stalls or does not stop cleanly')
     .option('--json', 'print the result as JSON');
+
   addBrokerOptions(check, start);
   check.options.find(({ long }) => long === '--chaos')?.hideHelp();
+
   const examples = examplesText([
     [`ottla check orders paid --value '{"id":"{id}"}' --id value.id -- npm start`, ''],
     ['ottla check orders paid --input orders.jsonl --instances 2 --brokers 3 -- java -jar app.jar', ''],
@@ -95,6 +98,7 @@ export function defineCheck(
     [`ottla check orders --feed-command 'curl -fsS localhost:3000/orders -d id={id}' -- npm start`, ''],
   ]);
   check.addHelpText('after', `\n${examples}\n\nExit codes: 0 PASS, 7 FAIL, 8 INCONCLUSIVE, 2 invalid usage or input.`);
+
   check.action((operands: string[], flags: CheckFlags) => {
     const words = args.includes('--') ? args.slice(args.indexOf('--') + 1) : [];
     const [inputs, ...outputs] = operands.slice(0, operands.length - words.length);
@@ -103,9 +107,11 @@ export function defineCheck(
         "error: name the topics, then -- (in PowerShell, '--'), then the service, as in: ottla check orders paid -- npm start",
       );
     }
+
     const isFed = flags.feedCommand !== undefined;
     const from = isFed ? [] : [...new Set(inputs.split(','))];
     const to = [...new Set([...(isFed ? [inputs] : []), ...outputs].flatMap((each) => each.split(',')))];
+
     if (flags.feedCommand?.includes('{id}') === false)
       check.error('error: --feed-command must contain {id}, which becomes the unique number of each input.');
     if (to.length === 0 && (flags.outputId ?? flags.outputIdHeader ?? flags.savedCommand) !== undefined)
@@ -116,6 +122,7 @@ export function defineCheck(
     const both = from.find((topic) => to.includes(topic));
     if (both !== undefined) check.error(`error: topic ${quoted(both)} cannot be both an input and an output.`);
     if ('chaos' in flags) check.error('error: leave out --chaos, because the check injects its own faults.');
+
     const { id, ...rules } = deliveryRules(flags);
     // With a feed command, the outputs are the only records.
     const delivery = { from, to, ...(id && (isFed ? { outputId: id } : { id })), ...rules };

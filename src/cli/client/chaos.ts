@@ -29,6 +29,7 @@ export function defineChaos(chaos: Command, select: Select): void {
   defaultSubcommand(chaos, 'status')
     .description('show the current or the last run, with the faults that hit (the default)')
     .action(() => select(status));
+
   const kinds = chaos
     .createOption('--kinds <kind,…>', 'only these kinds of faults')
     .choices(allKinds())
@@ -63,12 +64,14 @@ export function defineChaos(chaos: Command, select: Select): void {
         chaos.error('error: the kind crash needs --crash <command>.');
       select((context) => (crash === undefined ? start(context, settings) : startAttached(context, settings, crash)));
     });
+
   chaos
     .command('stop')
     .description('stop the run, and print the faults that hit')
     .option('--after-faults <count>', 'first wait until this many faults have hit', wholeNumber(0))
     .option('--timeout <seconds>', 'stop waiting after this many seconds (default 60, at most 600)', waitLimitMs)
     .action((flags: StopFlags) => select((context) => stop(context, flags)));
+
   addExamples(chaos, [
     ['ottla chaos start --seed 7 --group billing', ''],
     ["ottla chaos start --crash './kill-and-restart.sh'", 'until Ctrl-C or "ottla chaos stop"'],

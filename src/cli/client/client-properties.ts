@@ -72,10 +72,12 @@ export async function loadClientProperties(
   const { user, saslMechanism: mechanism, ca } = flags;
   const givenLogin = user === undefined ? undefined : loginOfFlag(user, environment);
   const authorities = ca === undefined ? ca : await reading(null, () => readAuthorities({ name: '--ca', path: ca }));
+
   return reading(source, async () => {
     const values = settingsOf(command);
     const protocol = protocolOf(values);
     const { bootstrap, usesBootstrapVariable, usesDefaultAddress } = addressOf(command, environment, values);
+
     const enclosing = usesBootstrapVariable ? enclosingBroker(environment) : null;
     const { username, password, caCertificate } = enclosing?.client ?? {};
     const hasIdentity = user !== undefined || [...values.keys()].some((name) => /^(sasl|security)\./.test(name));
@@ -83,10 +85,12 @@ export async function loadClientProperties(
     if (mechanism !== undefined && login === undefined && path === null) {
       throw new TestkitError('OTTLA_INVALID_ARGUMENT', '--sasl-mechanism needs --user.');
     }
+
     const findLocal = flags.tls === true ? () => localAuthorities(bootstrap) : undefined;
     const findAuthorities = caCertificate ? async () => [caCertificate] : findLocal;
     const hasTls = usesTls(protocol) || findAuthorities !== undefined || ca !== undefined;
     const hasSasl = usesSasl(protocol) || login !== undefined || mechanism !== undefined;
+
     return {
       path,
       isFromVariables,

@@ -34,6 +34,7 @@ export function clientSockets({ properties, clientId, onFailure }: ClientSocketO
     onFailure,
   });
   if (sasl === null) return openSocket;
+
   /** The login that succeeded last comes first. */
   let ordered = sasl.logins;
   return (address, events) => {
@@ -42,6 +43,7 @@ export function clientSockets({ properties, clientId, onFailure }: ClientSocketO
     let failure: ClientFailure | undefined;
     const nextLogin = () =>
       untried.find(({ mechanism }) => mechanism !== 'PLAIN' || maySendPassword(properties, address));
+
     const attempt = (login: SaslLogin): void => {
       let isRefused = false;
       const onRefusal = (_: unknown, reason: string, enabled?: readonly string[]): void => {
@@ -51,6 +53,7 @@ export function clientSockets({ properties, clientId, onFailure }: ClientSocketO
         if (failure === undefined || failure.enabled !== undefined)
           failure = { layer: 'sasl', address, reason, enabled };
       };
+
       socket = saslSockets({ ...shared, openSocket, login, onFailure: onRefusal })(address, {
         connected: (usableUntilMs) => {
           ordered = [...new Set([login, ...ordered])];
@@ -65,6 +68,7 @@ export function clientSockets({ properties, clientId, onFailure }: ClientSocketO
         },
       });
     };
+
     attempt(nextLogin()!);
     return { write: (chunks) => socket.write(chunks), destroy: () => socket.destroy() };
   };

@@ -51,6 +51,7 @@ export function addClientCommand(
       visibleGlobalOptions: (each) => (each === command ? [] : sharedOptions()),
     });
   const sharedOptions = () => command.options.filter(({ hidden }) => !hidden);
+
   const words: string[] = [name];
   command.hook('preSubcommand', (_, chosen) => void words.push(chosen.name()));
   const select: Select = (run) =>
@@ -61,11 +62,13 @@ export function addClientCommand(
         await run(context);
       }),
     );
+
   const wholeProgram = (): Command => {
     const others = (Object.keys(CLIENT_COMMANDS) as ClientCommandName[]).filter((other) => other !== name);
     for (const other of others) addClientCommand(program, other, onParsed);
     return program;
   };
+
   const definitions: Record<ClientCommandName, (command: Command, select: Select) => void> = {
     wait: () => defineWait(command, select, onParsed),
     topics: defineTopics,
@@ -96,6 +99,7 @@ export function addClientCommand(
     completion: () => defineCompletion(command, select, wholeProgram),
   };
   definitions[name](command, select);
+
   const checkRepeatedFlags = watchRepeatedFlags(command);
   const reportTimeZones = watchTimeFlags(command);
   if (name !== 'completion') addConnectionFlags(command);

@@ -24,16 +24,19 @@ export function defineConfigs(configs: Command, select: Select): void {
         throw new InvalidArgumentError('It must be the ID of a broker, or "all". For an address, use --bootstrap.');
       return targets.push({ broker });
     });
+
   const selectFor = (run: (context: Context, target: Target) => Promise<void>): void => {
     if (targets.length !== 1)
       configs.error('error: name exactly one of --topic TOPIC, --group GROUP, --broker ID and --broker all.');
     select((context) => run(context, targets[0]!));
   };
+
   defaultSubcommand(configs, 'show')
     .argument('[name...]')
     .description('show the settings that are set, or the named ones (the default)')
     .option('--all', 'also show the settings that have their default')
     .action((names: string[], { all = false }) => selectFor((context, target) => show(context, target, names, all)));
+
   configs
     .command('set <name=value...>')
     .description('change settings, either all of them or none')
@@ -47,6 +50,7 @@ export function defineConfigs(configs: Command, select: Select): void {
       });
       selectFor((context, target) => change(context, target, Object.fromEntries(entries), 'set'));
     });
+
   configs
     .command('remove <name...>')
     .description('remove settings, so that they inherit their values again')
@@ -55,6 +59,7 @@ export function defineConfigs(configs: Command, select: Select): void {
       const changes = Object.fromEntries(names.map((name) => [name, null]));
       selectFor((context, target) => change(context, target, changes, 'removed'));
     });
+
   addExamples(configs, [
     ['ottla configs --topic orders --all', ''],
     ['ottla configs set --topic orders retention.ms=60000', ''],

@@ -48,17 +48,20 @@ export async function bootstrapProblem(
   const { properties } = probes;
   const { tls, sasl } = properties;
   const checkAddress = addressAdvice(properties);
+
   const failure = failures.find(({ security }) => security !== null) ?? failures.find(({ error }) => !error.isRefused);
   if (failure === undefined) {
     const addresses = failures.map(({ address }) => formatEndpoint(address)).join(', ');
     return unreachable(`Nothing is listening at ${addresses}. ${await noListenerAdvice(properties)}`);
   }
+
   const { address, security } = failure;
   const broker = `The broker at ${formatEndpoint(address)}`;
   if (security?.layer === 'sasl') {
     const advice = refusedLoginAdvice(properties, security);
     return new TestkitError('OTTLA_NOT_AUTHENTICATED', `${broker} refused the login. ${reasonOf(failure)}. ${advice}`);
   }
+
   const mayBeBlocked = failure.error.isConnectTimeout && isLoopback(address.host);
   const remedy = mayBeBlocked
     ? `${BLOCKED_BROKER_HINT} Another program may also have this port. ${checkAddress}`
@@ -67,6 +70,7 @@ export async function bootstrapProblem(
     `No Kafka broker responds at ${formatEndpoint(address)}: ${reasonOf(failure)}. ${remedy}`,
   );
   if (failure.error.isConnectTimeout || NO_ROUTE_CODES.test(failure.error.reason)) return noResponse;
+
   if (security === null && (await succeeds(probes.configured(address).versions()))) {
     const mechanisms = sasl === null ? await saslMechanismsOf(probes.configured(address)) : null;
     if (mechanisms === null) return null;
@@ -76,6 +80,7 @@ export async function bootstrapProblem(
       `${broker} requires a login (${mechanisms.join(', ')}). ${advice}`,
     );
   }
+
   if (tls === null) {
     const options = { ...address, triesTlsFirst: true, timeoutMs: 0, clock: systemClock, timer: systemTimer };
     if (!(await succeeds(waitUntilServing(options)))) return noResponse;
@@ -84,6 +89,7 @@ export async function bootstrapProblem(
   if (await succeeds(probes.plaintext(address).versions())) {
     return unreachable(`${broker} does not use TLS. ${tlsSwitchAdvice(properties)}`);
   }
+
   if (security === null) return noResponse;
   const isClientRejected = security.isServerAlert === true;
   return new TestkitError(

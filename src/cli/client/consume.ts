@@ -20,6 +20,7 @@ export function defineConsume(consume: Command, select: Select): void {
   const starts = ['fromBeginning', 'offset', 'last', 'since'];
   const start = (option: Option) => option.conflicts(starts.filter((name) => name !== option.attributeName()));
   const textOnly = (option: Option) => option.conflicts('json');
+
   consume
     .argument('<topics...>')
     .optionsGroup('Where to start (default: after the newest record):')
@@ -40,6 +41,7 @@ export function defineConsume(consume: Command, select: Select): void {
     .option('-e, --until-end', 'at the end of the log; the default start is then the oldest record')
     .option('--until <time>', 'before a time or an age; the default start is then the oldest record', timeMs)
     .option('--timeout <seconds>', 'after this long; it is an error if one of the above is not reached', timeoutMs);
+
   consume
     .optionsGroup('Output:')
     .option('--json', 'print JSON Lines, which "ottla produce --json" reads without loss')
@@ -101,6 +103,7 @@ export function defineConsume(consume: Command, select: Select): void {
       });
     });
   addRegistryFlag(consume);
+
   addExamples(
     consume,
     [

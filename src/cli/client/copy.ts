@@ -53,6 +53,7 @@ export function defineCopy(copy: Command, select: Select): void {
       } = flags;
       const selection = given({ filter, search, expandAny, partition, startOffset, endOffset, since, until, max });
       const input = { topic, to, ...selection, ...given({ keepPartitions, keepTimestamps, dryRun }) };
+
       select((context) => {
         const partitioner = keepPartitions === true ? undefined : (flags.partitioner ?? configuredPartitioner(context));
         return interruptibly(context.output, (interrupted) =>
@@ -61,6 +62,7 @@ export function defineCopy(copy: Command, select: Select): void {
       });
     });
   addRegistryFlag(copy);
+
   addExamples(
     copy,
     [

@@ -15,6 +15,7 @@ export function defineFault(fault: Command, select: Select): void {
   defaultSubcommand(fault, 'list')
     .description('list the installed faults with their hits (the default)')
     .action(() => select(list));
+
   addRuleFlags(fault.command('add').description('install a fault, and print its ID')).action(
     ({ delay, ...rule }: AddFlags) =>
       select(async ({ http, output }) => {
@@ -22,6 +23,7 @@ export function defineFault(fault: Command, select: Select): void {
         await output.result(status, [output.isTerminal ? `Added fault ${status.id}.` : status.id]);
       }),
   );
+
   fault
     .command('remove [id]')
     .description('remove a fault, and let its held requests continue')
@@ -30,6 +32,7 @@ export function defineFault(fault: Command, select: Select): void {
       if (all === (id !== undefined)) fault.error('error: give either the ID of a fault or --all.');
       select((context) => remove(context, id));
     });
+
   fault
     .command('release <id>')
     .description("let a fault's held requests continue")
@@ -39,6 +42,7 @@ export function defineFault(fault: Command, select: Select): void {
         await output.done({ id, released: true }, `Released the requests of fault ${id}.`);
       }),
     );
+
   fault
     .command('wait <id>')
     .description('wait until a fault has been hit')
@@ -46,6 +50,7 @@ export function defineFault(fault: Command, select: Select): void {
     .action((id: string, { timeout = DEFAULT_WAIT_MS }) =>
       select(async ({ http, output }) => output.result(await http('waitForFault', { id, timeoutMs: timeout }), [])),
     );
+
   fault
     .command('verify')
     .description('fail if a fault was never hit, and name the nearest miss')
@@ -55,6 +60,7 @@ export function defineFault(fault: Command, select: Select): void {
         await output.done({ verified: true }, 'Every fault was hit.');
       }),
     );
+
   addExamples(fault, [
     ['ottla fault add --api Produce --error NOT_ENOUGH_REPLICAS', 'fail the next write'],
     ['ottla fault add --api Produce --when after --disconnect', 'write, but lose the response'],

@@ -30,6 +30,7 @@ export function defineGroups(groups: Command, select: Select): void {
   defaultSubcommand(groups, 'list')
     .description('list the groups with their lag (the default)')
     .action(() => select(list));
+
   groups
     .command('describe <group>')
     .description("show a group's members, and its lag in each partition")
@@ -39,6 +40,7 @@ export function defineGroups(groups: Command, select: Select): void {
         await output.result(details, description(details, output));
       }),
     );
+
   groups
     .command('seek <group>')
     .description('change the offsets of a group that has no members')
@@ -67,6 +69,7 @@ export function defineGroups(groups: Command, select: Select): void {
         return groups.error('error: say where to seek, with --to, --to-time, --shift or --to-group.');
       select((context) => seek(context, group, to, flags));
     });
+
   groups
     .command('delete <group>')
     .description('delete a group that has no members, with its offsets')
@@ -76,6 +79,7 @@ export function defineGroups(groups: Command, select: Select): void {
         await output.done({ group, deleted: true }, `Deleted group ${quoted(group)}.`);
       }),
     );
+
   groups
     .command('expire <group> <member-id>')
     .description("remove a member as if its session had timed out (needs Ottla's HTTP API)")
@@ -85,6 +89,7 @@ export function defineGroups(groups: Command, select: Select): void {
         await output.done({ group, memberId, expired: true }, `Expired member ${quoted(memberId)}.`);
       }),
     );
+
   addExamples(groups, [
     ['ottla groups', ''],
     ['ottla groups describe billing', ''],

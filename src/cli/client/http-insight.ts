@@ -17,14 +17,17 @@ export function httpInsight(http: Backend): BrokerInsight {
       return undefined;
     }
   };
+
   const uncommittedTopics = async (group: string): Promise<string[] | null> => {
     const details = await unlessFailed(() => http('describeGroup', { group }));
     // A partition with a committed offset counts anyway, so the other partitions show the rest of the subscription.
     return details?.partitions.flatMap(({ topic, committedOffset }) => (committedOffset === null ? topic : [])) ?? null;
   };
+
   return {
     groupOverviews: () => unlessFailed(() => http('groupOverviews', {})),
     lastSubscriptions: (_coordinator, groupIds) => Promise.all(groupIds.map(uncommittedTopics)),
+
     async relayLagWarning(group) {
       try {
         if (isServed) await http('wait', { group, lag: INT32_MAX, timeoutMs: 0 });
@@ -34,6 +37,7 @@ export function httpInsight(http: Backend): BrokerInsight {
         throw error;
       }
     },
+
     async haveDeparted(group) {
       try {
         // The broker's own seek times out only if every member has departed.
@@ -44,6 +48,7 @@ export function httpInsight(http: Backend): BrokerInsight {
         return error.code === 'OTTLA_TIMEOUT' && error.kafkaError === 'NON_EMPTY_GROUP';
       }
     },
+
     explain: async (options) => (isServed ? http('explain', options) : undefined),
     fullDisk: async () => null,
     lastFailedWrite: async () => null,

@@ -20,17 +20,21 @@ interface SetFlags {
 export function defineKdc(kdc: Command, select: Select): void {
   const apply = (change: KdcChange, done: string): void =>
     select(async ({ http, output }) => output.done(await http('changeKdc', change), done));
+
   defaultSubcommand(kdc, 'status')
     .description('show the address and the settings of the KDC (the default)')
     .action(() => select(status));
+
   kdc
     .command('stop')
     .description('refuse connections; existing tickets stay valid')
     .action(() => apply({ running: false }, 'Stopped the KDC.'));
+
   kdc
     .command('start')
     .description('accept connections again, on the same port')
     .action(() => apply({ running: true }, 'Started the KDC.'));
+
   kdc
     .command('set')
     .description("change the lifetimes of new tickets, or the KDC's clock")
@@ -51,6 +55,7 @@ export function defineKdc(kdc: Command, select: Select): void {
         kdc.error('error: set needs --ticket-lifetime, --renew-lifetime or --clock-offset.');
       apply(change, 'Changed the KDC. Tickets that were already issued stay as they are.');
     });
+
   addExamples(
     kdc,
     [

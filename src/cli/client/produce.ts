@@ -93,6 +93,7 @@ export function defineProduce(produce: Command, select: Select): void {
     )
     .option('--json', 'read records as JSON Lines or a JSON array, and print their positions as JSON Lines')
     .option('--keep-partitions', 'with --json, write each record of "ottla consume --json" to its original partition');
+
   defineFormats(produce);
   produce
     .option(
@@ -115,12 +116,14 @@ export function defineProduce(produce: Command, select: Select): void {
       }
       if (flags.schemaIdIn !== undefined && !hasSchema(flags))
         produce.error('error: --schema-id-in needs --key-schema or --value-schema.');
+
       const isOneTombstone = flags.tombstone === true && flags.key !== undefined;
       if (isOneTombstone && values.length > 0)
         produce.error('error: a tombstone has no value. Give either --key or a list of keys.');
       select((context) => writeAll(context, { topic, values: isOneTombstone ? [''] : values, flags }));
     });
   addRegistryFlag(produce);
+
   addExamples(
     produce,
     [
@@ -177,6 +180,7 @@ async function writeAll(
   const flags = await withTopicSchemas(context, topic, typed);
   const partitioner = flags.partition === undefined ? (flags.partitioner ?? configuredPartitioner(context)) : undefined;
   const producer = new Producer(session, { ...flags, partitioner });
+
   // A wrong schema, address or topic is reported before the command waits for input.
   const encoder = await RecordEncoder.create(session, topic, flags);
   const missing = await session.client.topic(topic, 'The other topics are').catch((error: unknown) => error);
@@ -190,6 +194,7 @@ async function writeAll(
   }
   if (flags.tombstone === true && flags.partition === undefined)
     await warnOfStrayTombstones(context, { topic, partitioner });
+
   const parseText = recordParser(flags);
   const warnOfSchemaId = schemaIdWarner(output, flags);
   const warnOfSubjects = subjectWarner(context, topic, flags);
@@ -200,6 +205,7 @@ async function writeAll(
     const encode = (): EncodedRecord | null => record && encoder.encode(record, 0, name);
     return flags.expandAny ? afterLookups(encode) : encode();
   };
+
   const input =
     values.length > 0
       ? { pieces: [values.map((value) => Buffer.from(value))], nameOf: numbered('value') }
@@ -212,6 +218,7 @@ async function writeAll(
       const positions =
         records.length === 0 ? [] : await producer.send({ topic, records, nameOf: (index) => names[index]! });
       written += positions.length;
+
       await warnOfSubjects(records);
       await warnOfExpiry(records, names);
       // The rest of the input is written even if nobody reads the positions.
@@ -222,6 +229,7 @@ async function writeAll(
   } catch (error) {
     throw error instanceof TestkitError ? withProgress(error, written, flags) : error;
   }
+
   if (!output.isJson) await output.done(null, `Wrote ${counted(written, 'record')} to ${quoted(topic)}.`);
 }
 

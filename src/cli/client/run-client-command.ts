@@ -39,6 +39,7 @@ export async function runClientCommand(command: ClientCommand, streams: Standard
   const ended = new AbortController();
   setMaxListeners(0, ended.signal);
   let brokers: SocketBrokers | null = null;
+
   try {
     const given = await loadClientProperties(command, streams.env ?? {});
     const bootstrap = await chooseBootstrap(command, given, output);
@@ -51,6 +52,7 @@ export async function runClientCommand(command: ClientCommand, streams: Standard
         `The broker's certificate is not verified, because ${properties.path} turns off ${VERIFICATION_SETTING}.`,
       );
     }
+
     brokers = new SocketBrokers({
       bootstrap,
       properties,
@@ -63,6 +65,7 @@ export async function runClientCommand(command: ClientCommand, streams: Standard
     const insight = isLocal ? { insight: httpInsight((name, input) => http(name, input)) } : {};
     const client = new ClusterClient({ ...waits, brokers, ...insight });
     const session = { ...waits, random: systemRandom, client, warn: (message: string) => output.warn(message) };
+
     const http: Backend = httpBackend({ bootstrap, properties, session });
     const registryOptions = { bootstrap, properties, session, url: command.registryUrl };
     const withRegistry = {
@@ -70,6 +73,7 @@ export async function runClientCommand(command: ClientCommand, streams: Standard
       registry: httpRegistry(registryOptions),
       mayHaveSubjects: () => mayHaveSubjects(registryOptions),
     };
+
     const operations: OperationTable<KafkaOperation, ClientSession> = KAFKA_OPERATIONS;
     await command.run({
       bootstrap,

@@ -22,9 +22,11 @@ type Level = CompatibilityLevel | typeof DEFAULT_LEVEL;
 
 export function defineSchemas(schemas: Command, select: Select): void {
   addRegistryFlag(schemas);
+
   defaultSubcommand(schemas, 'list')
     .description('list the subjects with their latest versions (the default)')
     .action(() => select(list));
+
   schemas
     .command('get <subject>')
     .description('print a schema; a terminal also gets its versions, references and level')
@@ -35,6 +37,7 @@ export function defineSchemas(schemas: Command, select: Select): void {
         await output.result(details, output.isTerminal ? schemaDescription(details) : [details.schema.trimEnd()]);
       }),
     );
+
   schemas
     .command('example <subject>')
     .description('print a value that fits the latest version, as JSON')
@@ -46,17 +49,20 @@ export function defineSchemas(schemas: Command, select: Select): void {
         await output.result(example, example.text.split('\n'));
       }),
     );
+
   addSchemaInput(schemas.command('register'))
     .description("add a schema as the subject's next version, and print its ID")
     .action((subject: string, path: string, flags: SchemaFlags) =>
       select((context) => register(context, { subject, path, flags })),
     );
+
   addSchemaInput(schemas.command('check'))
     .description('check that a schema is compatible with the subject, without registering it')
     .option('--require-subject', 'exit with 3 if there is no such subject, instead of warning')
     .action((subject: string, path: string, flags: SchemaFlags) =>
       select((context) => check(context, { subject, path, flags })),
     );
+
   schemas
     .command('delete <subject>')
     .description('hide a subject or one version; their records can still be decoded')
@@ -66,6 +72,7 @@ export function defineSchemas(schemas: Command, select: Select): void {
     .action((subject: string, version: number | undefined, { permanent, ifExists = false }) =>
       select((context) => remove(context, { subject, ...given({ version, permanent }) }, ifExists)),
     );
+
   schemas
     .command('compatibility <subject>')
     .description("print or set a subject's compatibility level")
@@ -73,6 +80,7 @@ export function defineSchemas(schemas: Command, select: Select): void {
       oneOf([...COMPATIBILITY_LEVELS, DEFAULT_LEVEL])(text.toUpperCase().replaceAll('-', '_')),
     )
     .action((subject: string, level: Level | undefined) => select((context) => compatibility(context, subject, level)));
+
   schemas
     .command('export')
     .description('write all subjects, IDs and settings to a file for "ottla --schema-export"')
@@ -81,7 +89,9 @@ export function defineSchemas(schemas: Command, select: Select): void {
     .action((path: string | undefined, { partial }: { partial?: boolean }) =>
       select((context) => exportSchemas(context, path, partial)),
     );
+
   defineServe(schemas.command('serve'), select);
+
   addExamples(
     schemas,
     [

@@ -16,6 +16,7 @@ export function defineSnapshot(snapshot: Command, select: Select): void {
         await output.result(saved, [output.isTerminal ? `Saved snapshot ${saved.id} with ${content}.` : saved.id]);
       }),
     );
+
   snapshot
     .command('list')
     .description('list the snapshots that the broker has')
@@ -27,11 +28,13 @@ export function defineSnapshot(snapshot: Command, select: Select): void {
         await output.result(snapshots, output.table({ columns, rows }, 'There are no snapshots.'));
       }),
     );
+
   snapshot
     .command('export <file>')
     .description('write the current state to a file, for "ottla start --from"')
     .option('--id <id>', 'write this snapshot instead of the current state')
     .action((path: string, { id }: { id?: string }) => select((context) => exportSnapshot(context, path, id)));
+
   snapshot
     .command('delete <id>')
     .description('free the memory of a snapshot')
@@ -41,6 +44,7 @@ export function defineSnapshot(snapshot: Command, select: Select): void {
         await output.done({ id, deleted: true }, `Deleted snapshot ${id}.`);
       }),
     );
+
   addExamples(snapshot, [
     ['seeded=$(ottla snapshot)', 'in a pipe, only the ID is printed'],
     ['ottla reset "$seeded"', ''],

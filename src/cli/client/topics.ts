@@ -23,10 +23,12 @@ interface CreateFlags {
 export function defineTopics(topics: Command, select: Select): void {
   const selectEach = (names: string[], action: (context: Context, topic: string) => Promise<void>): void =>
     select((context) => forEachTopic(context, names, (topic) => action(context, topic)));
+
   defaultSubcommand(topics, 'list')
     .description('list the topics (the default)')
     .option('--internal', "include Kafka's internal topics")
     .action(({ internal = false }) => select((context) => list(context, internal)));
+
   topics
     .command('create <topic...>')
     .description('create topics, and wait until their partitions have leaders')
@@ -43,6 +45,7 @@ export function defineTopics(topics: Command, select: Select): void {
       }
       selectEach(names, (context, name) => create(context, name, flags));
     });
+
   topics
     .command('describe <topic...>')
     .description('show the partitions, offsets and settings of topics')
@@ -54,6 +57,7 @@ export function defineTopics(topics: Command, select: Select): void {
         await output.result(details, names.length === 1 ? lines : lines.map((line) => `${topic}\t${line}`));
       }),
     );
+
   topics
     .command('add-partitions <topic...>')
     .description('add partitions, after which a key may go to another partition')
@@ -69,7 +73,9 @@ export function defineTopics(topics: Command, select: Select): void {
         return topics.error('error: say how many partitions to add with --count, or to have with --total.');
       selectEach(names, (context, topic) => addPartitions(context, topic, size));
     });
+
   defineTrims(topics, select);
+
   topics
     .command('delete <topic...>')
     .description('delete topics and their records')
@@ -77,6 +83,7 @@ export function defineTopics(topics: Command, select: Select): void {
     .action((names: string[], { ifExists = false }) =>
       selectEach(names, (context, topic) => remove(context, topic, ifExists)),
     );
+
   addExamples(topics, [
     ['ottla topics', ''],
     ['ottla topics create orders --partitions 3', ''],

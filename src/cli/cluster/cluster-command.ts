@@ -66,6 +66,7 @@ export async function startCluster(plan: StartPlan, announce: Announce): Promise
     [...variables.keys(), ...overrides.keys()],
     (name) => variables.get(name)?.typed ?? name,
   );
+
   const { config, security, sources } = await loadPlanConfig(plan);
   const emulated = emulatedRelease(config);
   const path = resolve(plan.dataDir ?? DEFAULT_DATA_DIR);
@@ -74,12 +75,15 @@ export async function startCluster(plan: StartPlan, announce: Announce): Promise
   const startup = await readStartup(plan, config, [path], output);
   const acls = readAcls(plan, config);
   const { topics, seeds, from } = startup;
+
   const advertised =
     advertise === null ? null : brokerPorts(advertise.port, brokers).map((each) => ({ ...advertise, port: each }));
+
   const levels = new LoggerLevelTable();
   levels.setLevel('root', config.logLevel);
   const logger = leveledLogger(output, levels).child('cluster');
   if (!ephemeral) reportClusterLinks(plan, logger);
+
   const metricsPorts = metricsPort === null ? null : brokerPorts(metricsPort, brokers);
   const firstPorts = { port: port ?? DEFAULT_PORT, registryPort: config.registry.port };
   // The ports stay reserved for as long as this process runs.
@@ -94,6 +98,7 @@ export async function startCluster(plan: StartPlan, announce: Announce): Promise
     logger,
   });
   await waitForOrphanedBrokers(directory, logger);
+
   const { clusterId } = directory.layout;
   const listening = ports.map((each) => ({ host: host ?? DEFAULT_HOST, port: each }));
   const record = new InstanceRecord({
@@ -107,10 +112,12 @@ export async function startCluster(plan: StartPlan, announce: Announce): Promise
     caCertificate: security.caCertificate,
     advertised: advertised?.map(formatEndpoint) ?? [],
   });
+
   const seeding = { seeds, journal: ephemeral ? null : new SeedJournal(new NodeFileSystem(), path), logger };
   const hasContent = hasSeedingWork(seeding) || needsRegistry(startup) || from !== undefined;
   // A client that was waiting for the port could otherwise create one of the topics with the default settings.
   const holdsClients = hasContent || topics.length > 0;
+
   const supervisor = new Supervisor({
     directory,
     ports,
@@ -146,6 +153,7 @@ export async function startCluster(plan: StartPlan, announce: Announce): Promise
     timer: systemTimer,
     logger,
   });
+
   onStopSignals(systemClock, {
     stop(signal) {
       record.update({ state: 'stopping' });
@@ -159,6 +167,7 @@ export async function startCluster(plan: StartPlan, announce: Announce): Promise
     },
     forceExit: () => void supervisor.kill().finally(() => process.exit(1)),
   });
+
   let chaosSeed: number | undefined;
   try {
     if (ephemeral) saveEphemeralClientFiles(security, logger);
@@ -167,6 +176,7 @@ export async function startCluster(plan: StartPlan, announce: Announce): Promise
     if (from !== undefined) directory.copyMarker.write();
     await supervisor.start();
     security.saveAddress(supervisor.bootstrapServers, logger);
+
     const addresses = supervisor.bootstrapServers.split(',').map(firstAddress);
     await createTopicsAt(addresses[0]!, topics, config, { clientId: SEEDING_CLIENT_ID });
     let content: StartupContent = {};
@@ -179,6 +189,7 @@ export async function startCluster(plan: StartPlan, announce: Announce): Promise
         await loadSeeds(session, { ...seeding, seeds: content.seeds ?? seeds }).catch(rejectSeeds);
       });
     }
+
     await untilCaughtUp(() => supervisor.metadataProgress(), { clock: systemClock, timer: systemTimer });
     if (holdsClients) supervisor.admitClients(content);
     chaosSeed = plan.chaos && (await requestChaos(supervisor.processOf(1), plan.chaos));
@@ -188,6 +199,7 @@ export async function startCluster(plan: StartPlan, announce: Announce): Promise
     directory.undoFirstStart();
     throw error;
   }
+
   record.update({ state: 'serving' });
   const first = firstAddress(supervisor.bootstrapServers);
   const url = bootstrapUrl(config, formatEndpoint({ ...first, port: registryPorts[0] ?? first.port }));
@@ -196,6 +208,7 @@ export async function startCluster(plan: StartPlan, announce: Announce): Promise
     ...(registryPorts[0] !== undefined && { schemaRegistryUrl: url }),
     clusterId,
   });
+
   const registryUrl = bootstrapServesRegistry(config) ? url : null;
   const servesHttp = bootstrapServesHttp(config);
   announce(record, {

@@ -137,6 +137,7 @@ export function runClusterMember(isForUser: (error: unknown) => error is Error):
     process.exitCode = 2;
     return;
   }
+
   const relay = new MemberRelay(report, () => broker?.latestTestkit ?? null);
   const control = new SupervisorControl(report, relay);
   const memory = newMemoryFileSystem(systemPlatform);
@@ -146,12 +147,14 @@ export function runClusterMember(isForUser: (error: unknown) => error is Error):
   let startup: StartupState;
   let stopping = false;
   let isAdmitted = false;
+
   /** Returns null if the broker is down or starting. A paused or isolated broker could not shut down cleanly. */
   const healedNode = async (): Promise<Node | null> => {
     if (broker?.node) await broker.change('heal');
     return broker?.node ?? null;
   };
   const leave = async (): Promise<void> => (await healedNode())?.leaveCluster();
+
   const stop = (): void => {
     if (stopping) return;
     stopping = true;
@@ -167,6 +170,7 @@ export function runClusterMember(isForUser: (error: unknown) => error is Error):
         },
       );
   };
+
   // Pressing Ctrl-C or closing the terminal sends a signal to the whole process group. The broker therefore only
   // reports the signal, and the supervisor decides whether to stop this broker or the whole cluster.
   for (const signal of STOP_SIGNALS) process.on(signal, () => report({ kind: 'signalled' }));
@@ -174,6 +178,7 @@ export function runClusterMember(isForUser: (error: unknown) => error is Error):
     if (!broker?.node) stop();
     else void leave().finally(() => systemTimer.schedule(OTHERS_LEAVE_MS, stop));
   });
+
   process.on('message', (command: MemberCommand) => {
     const node = broker?.node ?? null;
     switch (command.kind) {
@@ -186,6 +191,7 @@ export function runClusterMember(isForUser: (error: unknown) => error is Error):
         reportRefusals(kdc, () => broker?.node?.testkit);
         broker = newBroker(command, control, kdc, memory, () => placement);
         if (command.staysDown) break;
+
         void broker.start().then(
           () => {
             const started = broker!.node!;
@@ -287,6 +293,7 @@ function newBroker(
     ...(ephemeral ? { fileSystem: memory } : {}),
   };
   let hasStarted = false;
+
   return new LocalBroker({
     nodeId,
     platform: { ...systemPlatform, hostname: () => member.machineName },
@@ -302,6 +309,7 @@ function newBroker(
         providerAccess,
         clusterSize,
       });
+
       const node = await Node.start({
         ...keptAcrossRestarts,
         config,
@@ -321,6 +329,7 @@ function newBroker(
         platform,
         onFatal: () => process.exit(1),
       });
+
       if (!hasStarted) prepareForLoad(config);
       if (!hasStarted && member.replacesProcess) {
         node.testkit.events.recent.lostUntilMs = platform.clock.nowMs();

@@ -274,6 +274,7 @@ export class Supervisor {
     const { script, directory, overrides, ephemeral, pretty, kdc = null } = this.#options;
     const { layout } = directory;
     const { nodeId } = member;
+
     const child = startNodeChild(script, [MEMBER_COMMAND], {
       stdio: ['ignore', 'pipe', 'pipe', 'ipc'],
       serialization: 'advanced',
@@ -283,6 +284,7 @@ export class Supervisor {
     // Do not reword this message: programs written against earlier releases search the log for it.
     this.#options.logger.info('a broker is started', { node: nodeId, processId: child.pid });
     this.#forwardOutput(nodeId, child);
+
     send(child, {
       kind: 'start',
       nodeId,
@@ -305,6 +307,7 @@ export class Supervisor {
       pretty,
     });
     this.#changes.spawned(nodeId, (command) => send(child, command));
+
     let reason: string | null = null;
     let keys: readonly string[] = [];
     let steady: TimerHandle | null = null;
@@ -326,6 +329,7 @@ export class Supervisor {
       else if (report.kind === 'kdc-request') void serveKdcRequest(kdc!, report).then((result) => send(child, result));
       this.#wake();
     });
+
     child.on('error', (error) => {
       reason = error.message;
       if (!this.#isRunning && !this.#isStopping)
@@ -333,6 +337,7 @@ export class Supervisor {
           cause: error,
         });
     });
+
     onEnded(child, this.#options.timer, () => {
       const { exitCode: code, signalCode: signal } = child;
       steady?.cancel();

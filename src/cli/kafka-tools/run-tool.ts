@@ -44,16 +44,19 @@ export async function runTool(
   const ended = new AbortController();
   setMaxListeners(0, ended.signal);
   let client: ClusterClient | undefined;
+
   try {
     if (name in MISSING_SCRIPTS) refuseScript(name);
     const tool = TOOLS[name]?.();
     if (tool === undefined) {
       throw new ToolError(`Ottla does not implement ${name}. It has ${Object.keys(TOOLS).sort().join(', ')}.`);
     }
+
     const { others, zooKeeper } = 'bootstrap-server' in tool.options ? takeZooKeeper(script!, args) : { others: args };
     const specs = { ...STANDARD_OPTIONS, ...tool.options };
     const options = new ToolOptions(specs, tool.usesPflag ? fromPflag(specs, others) : others, tool.usesArgparse);
     options.onWarning = (sentence) => output.warn(sentence);
+
     if (args.length === 0 && !NEEDS_NO_ARGUMENTS.test(name)) throw new ToolError(helpLines(name, tool).join('\n'));
     if (options.has('help') || options.has('version')) {
       await output.lines(options.has('help') ? helpLines(name, tool) : [`${LAST_PATCHES['4.4']} (Ottla ${version})`]);
@@ -62,6 +65,7 @@ export async function runTool(
     if (tool.words === undefined && options.words.length > 0) {
       output.warn(`As in Kafka, arguments that belong to no option are ignored: ${options.words.join(' ')}`);
     }
+
     return await tool.run({
       options,
       output,

@@ -65,9 +65,11 @@ export async function connect(
   options.refuseWith('bootstrap-controller', ['bootstrap-server']);
   const usesControllers = options.has('bootstrap-controller');
   const addressOption = usesControllers ? 'bootstrap-controller' : 'bootstrap-server';
+
   const propertiesFile = options.get('command-config') ?? null;
   const settings = new Map([...(propertiesFile === null ? [] : readSettings(propertiesFile)), ...overrides]);
   tolerateSettings(options, settings, javaClient);
+
   const securityProtocol = settings.get('security.protocol')?.trim().toUpperCase();
   const found =
     zooKeeper &&
@@ -81,11 +83,13 @@ export async function connect(
     found ?? options.get(addressOption) ?? settings.get('bootstrap.servers') ?? options.required(addressOption),
     addressOption,
   );
+
   const properties = await loadClientProperties(
     { bootstrap, propertiesFile, security: {}, settings, isKafkaTool: true },
     process.env,
   );
   if (properties.tls?.trustsAnyCertificate === true) output.warn("The broker's certificate is not verified.");
+
   const reported = new Set<string>();
   const brokers = new SocketBrokers({
     bootstrap,
@@ -107,12 +111,14 @@ export async function connect(
     },
   });
   ended.signal.addEventListener('abort', () => brokers.close());
+
   const waits = { clock: systemClock, timer: systemTimer, signal: ended.signal };
   const client = new ClusterClient({ ...waits, brokers: usesControllers ? throughControllers(brokers) : brokers });
   const session = { ...waits, random: systemRandom, client };
   const timeout = settings.get('default.api.timeout.ms');
   const timeoutMs = timeout === undefined ? DEFAULT_API_TIMEOUT_MS : parseInteger(timeout, 'default.api.timeout.ms');
   if (waitMs !== 0) await waitForBrokers(client, { count: 1, timeoutMs: waitMs ?? timeoutMs, usesControllers });
+
   const kafka: Context['kafka'] = async (name, input) => {
     const operations: OperationTable<KafkaOperation, ClientSession> = KAFKA_OPERATIONS;
     return operations[name].run(session, checkedInput<typeof name>(operations[name], input));

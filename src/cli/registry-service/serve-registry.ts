@@ -39,6 +39,7 @@ export async function serveRegistry(
   const logger = createLogger({ pretty: isatty(STDOUT) }).child('registry');
   const stopped = new AbortController();
   setMaxListeners(0, stopped.signal);
+
   const opened: SocketBrokers[] = [];
   const knownBrokers = new Map<number, BrokerAddress>();
   const connect = (signal: AbortSignal): ClusterClient => {
@@ -54,9 +55,11 @@ export async function serveRegistry(
     opened.push(brokers);
     return new ClusterClient({ clock, timer, signal, brokers, knownBrokers });
   };
+
   const clients = { client: connect(stopped.signal), groupClient: connect(stopped.signal) };
   const onWait = (reason: string): void => logger.warn('waiting for the cluster', { reason });
   const registry = new StandaloneRegistry({ ...options, ...clients, logger, onWait });
+
   let http: RegistryPort | null = null;
   let closing: Promise<void> | null = null;
   const close = async (): Promise<void> => {
@@ -68,6 +71,7 @@ export async function serveRegistry(
     http?.close();
     for (const brokers of opened) brokers.close();
   };
+
   onStopSignals(clock, {
     stop(signal) {
       logger.info('stopping', { signal });
@@ -75,8 +79,10 @@ export async function serveRegistry(
     },
     forceExit: () => process.exit(1),
   });
+
   try {
     await registry.load();
+
     const { host } = options.listeners[0]!;
     const { advertise = host === '' || isWildcardAddress(host) ? hostname() : host } = options;
     const routes = new RegistryHandler({
@@ -92,9 +98,11 @@ export async function serveRegistry(
       ...options,
       allowedHosts: [advertise, ...options.listeners.map((each) => each.host), ...options.allowedHosts],
     });
+
     // The port opens only now, because scripts take an open port for a working registry.
     http = await openRegistryPort(options.listeners, { handler, logger });
     const term = await registry.join({ host: advertise, port: http.port, isEligible: !options.readOnly });
+
     const url = `http://${formatEndpoint({ host: advertise, port: http.port })}`;
     logger.info('serving', { url });
     openOutput(STDERR).write(`${banner(properties, options, { url, term }).map(printable).join('\n')}\n`);

@@ -25,6 +25,7 @@ export function brokerVariables(
     ...client,
     propertiesFile: security.client?.propertiesFile,
   };
+
   const mapped = Object.entries(templates).map(([name, template]) => [
     name,
     // `${NAME}` is left for the application to expand.
@@ -34,6 +35,7 @@ export function brokerVariables(
       throw invalidOption(`The variable ${name} has the unknown placeholder ${placeholder}.${advice}`, `env/${name}`);
     }),
   ]);
+
   return {
     ...savedVariables(),
     KAFKA_BOOTSTRAP_SERVERS: bootstrapServers,

@@ -31,6 +31,7 @@ export async function findBrokers(connect: string, options: FindOptions): Promis
   const failure = (reason: string): ConfigError => new ConfigError(`${reason} ${alternative}`);
   let { onWait } = options;
   const startMs = systemClock.monotonicMs();
+
   try {
     if (!(await client.find(waitMs))) {
       throw failure(
@@ -39,18 +40,21 @@ export async function findBrokers(connect: string, options: FindOptions): Promis
           : `Ottla's stand-in for ZooKeeper does not respond at ${connect}.`,
       );
     }
+
     for (;;) {
       const { brokers, newBrokers } = client;
       if (new Set(brokers.map(({ clusterId }) => clusterId)).size > 1) {
         const list = brokers.map(({ nodeId, clusterId }) => `broker ${nodeId} is in ${clusterId}`).join(', ');
         throw failure(`The brokers at ${connect} belong to different clusters: ${list}.`);
       }
+
       const candidates = byListener(brokers, securityProtocol, client.isOnLoopback);
       if (brokers.length > 0 && candidates.length === 0) {
         throw failure(
           `The brokers at ${connect} have no ${securityProtocol} listener, and ZooKeeper grants no access to them.`,
         );
       }
+
       // A script that has just started its brokers expects all of them.
       const isForming = newBrokers > 0 || brokers.some(({ isStarting }) => isStarting);
       const isPatient = systemClock.monotonicMs() - startMs < FORMING_WAIT_MS;
@@ -60,6 +64,7 @@ export async function findBrokers(connect: string, options: FindOptions): Promis
         ).includes(true);
         if (isReachable) return listeners.map(formatEndpoint).join(',');
       }
+
       if (
         systemClock.monotonicMs() - startMs >=
         Math.max(waitMs, brokers.length + newBrokers && STARTING_BROKER_WAIT_MS)
@@ -70,6 +75,7 @@ export async function findBrokers(connect: string, options: FindOptions): Promis
             : `No broker can be reached at ${candidates.flat().map(formatEndpoint).join(', ')}.`,
         );
       }
+
       if (systemClock.monotonicMs() - startMs >= QUIET_WAIT_MS) {
         onWait?.(`Waiting for the brokers at ${connect} to start. Their logs say what they wait for.`);
         onWait = undefined;

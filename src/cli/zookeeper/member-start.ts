@@ -44,9 +44,11 @@ export function asMember(
   let listeners = advertisedListeners(alone);
   const brokerCount = (): number => member.peers.length + 1 + client.newBrokers;
   const config = loadConfig({ ...sources, membership: { settings: memberSettings(alone, member), brokerCount } });
+
   let isStarting = true;
   const send = (): void => client.send({ broker: { ...member, listeners, isStarting } });
   const announced = (): Announcement[] => client.brokers.filter((broker) => broker.clusterId === clusterId);
+
   /** Updates the member with the announced brokers and the quorum's voters, and announces and stores any change. */
   const refresh = (): Member => {
     // A new broker's log has no voters until its first fetch.
@@ -56,6 +58,7 @@ export function asMember(
     const keepsTwoVoters = (member.keepsTwoVoters && (ids.length === 0 || ids.length === 2)) || undefined;
     const next = { ...member, peers, voters, keepsTwoVoters };
     if (JSON.stringify(next) === JSON.stringify(member)) return member;
+
     member = next;
     // All the voters that this broker knew may have been replaced while it was down.
     if (quorum) quorum.raft.peers.bootstrapServers = controllersOf(peers);
@@ -67,6 +70,7 @@ export function asMember(
     }
     return member;
   };
+
   const warnWithoutMajority = async (): Promise<void> => {
     const { ids } = member.voters;
     const voters = controllersOf(member.peers).filter((peer) => ids.includes(peer.nodeId));
@@ -79,12 +83,14 @@ export function asMember(
       `waiting for a majority of the voters ${ids.join(', ')}, without which no leader is elected and no topic is created; start ${missing.length > 1 ? 'brokers' : 'broker'} ${missing.join(' and ')}, or empty every broker's data directory to start over`,
     );
   };
+
   let majorityCheck: TimerHandle | undefined;
   const follow = (): void => {
     refresh();
     majorityCheck?.cancel();
     if (!isStarting) majorityCheck = systemTimer.schedule(ABSENCE_MS, warnWithoutMajority);
   };
+
   return {
     config,
     nodeOptions: {
@@ -104,6 +110,7 @@ export function asMember(
           hasController: member.controller !== null,
         });
       },
+
       observer: {
         quorumOpened(opened) {
           quorum = opened;
@@ -112,6 +119,7 @@ export function asMember(
         },
         brokerCreated() {},
       },
+
       platform: {
         ...systemPlatform,
         // The voter set still has the old host names if all containers were replaced, and only a leader can update it.
@@ -121,6 +129,7 @@ export function asMember(
         },
       },
     },
+
     whenSlow: warnWithoutMajority,
     announce(node?: Node) {
       if (node !== undefined) [listeners, isStarting] = [boundListeners(config, node), false];

@@ -77,10 +77,12 @@ export async function placeNewBroker(
   const ownId = given.has('broker.id') || given.has('node.id') ? config.nodeId : null;
   // A name lookup can be slow, and must not keep other brokers from the lock.
   const host = await controllerHost(config);
+
   const lock = new Lock(client, ownId, logger);
   let wait: { readonly kind: Obstacle['kind']; readonly sinceMs: number } | undefined;
   for (;;) {
     await lock.acquire();
+
     const { brokers, awaitedIds } = client;
     const known = knownBrokers(brokers);
     const controllers = controllersOf(known).filter(({ nodeId }) => nodeId !== ownId);
@@ -94,12 +96,14 @@ export async function placeNewBroker(
       reachedIds: controllers.filter((_, index) => isReached[index]).map(({ nodeId }) => nodeId),
       awaitedIds,
     };
+
     const nowMs = systemClock.monotonicMs();
     let action = decidePlacement({ ...knowledge, waitedMs: 0 });
     // Each obstacle has its own time, which begins when it appears.
     if (action.kind === 'wait' && action.obstacle.kind === wait?.kind) {
       action = decidePlacement({ ...knowledge, waitedMs: nowMs - wait.sinceMs });
     }
+
     if (action.kind === 'refuse') {
       const connect = given.get('zookeeper.connect')!;
       const { reason, remedy } = wordingOf(action.obstacle, config, known);
@@ -108,6 +112,7 @@ export async function placeNewBroker(
         connect.typed,
       );
     }
+
     if (action.kind === 'wait') {
       if (action.obstacle.kind !== wait?.kind) {
         wait = { kind: action.obstacle.kind, sinceMs: nowMs };
@@ -121,6 +126,7 @@ export async function placeNewBroker(
       const controller = action.hasController ? { host, port: await freeControllerPort(config, peers) } : null;
       return { member: { nodeId, clusterId, controller, peers, voters }, expectsVote };
     }
+
     await sleep(systemTimer, RETRY_MS);
   }
 }
@@ -168,6 +174,7 @@ function wordingOf(
 ): { readonly reason: string; readonly remedy: string } {
   const useKraft = 'Change that, or give all brokers KRaft settings.';
   const restore = 'Restore its data directory, or start all brokers with empty ones.';
+
   switch (obstacle.kind) {
     case 'other-runs-alone': {
       const reformat = 'Stop that broker, and start it with an empty data directory, which has none of its topics.';

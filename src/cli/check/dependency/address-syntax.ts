@@ -168,6 +168,7 @@ function asLibpqString(text: string, offset = 0): Reading | null {
 function asUrl(text: string): Reading[] {
   const scheme = SCHEME.exec(text)?.[0].toLowerCase() ?? '';
   if (/\+srv|unix|sqlite|file/.test(scheme)) return [];
+
   const rest = text.slice(scheme.length);
   // An @ may also be in the password, in a parameter or in the path of a web address.
   const beforeParameters = rest.split(scheme.startsWith('http') ? /[/?#]/ : /[?;,][\w. -]+=/)[0]!;
@@ -180,11 +181,13 @@ function asUrl(text: string): Reading[] {
       if (/^[\w.-]+(:\d+)?,/.test(text.slice(start))) return [];
       continue;
     }
+
     const end = start + whole.length;
     const settings =
       text[end] === ';'
         ? settingsOf(text, ADO_SETTING, end)
         : settingsOf(text, QUERY_SETTING, end + text.slice(end).search(/\?|$/));
+
     // In other URLs, such as a web address, a parameter named `host` or `port` is the application's data.
     const hasDriverParameters = /postgres|pgsql|mysql|mariadb|sqlserver|mssql|redis|valkey/.test(scheme);
     // Beside the URL's own host, only SQL Server reads `serverName` as a host. Other drivers use it for TLS.
@@ -195,6 +198,7 @@ function asUrl(text: string): Reading[] {
       { role: 'port', start: end - port.length, value: port, prefix: port === '' ? ':' : '' },
       ...(hasDriverParameters ? placesOf(parameters) : []),
     ];
+
     const hasInstancePath = scheme === 'sqlserver://' && /^\/\w/.test(text.slice(end));
     return [
       {

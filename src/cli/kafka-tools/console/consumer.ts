@@ -45,13 +45,16 @@ export const kafkaConsoleConsumer = (type?: SchemaType): Tool => ({
     'skip-message-on-error': { help: 'continue after a record that cannot be deserialized' },
     'enable-systest-events': { help: 'print shutdown_complete at the end' },
   },
+
   async run(context) {
     const { options, output, streams, connect } = context;
     const overrides = options.pairs('command-property');
     if (options.has('isolation-level')) overrides.set('isolation.level', options.required('isolation-level'));
     const connection = await connect({ overrides, clientId: CONSUMER_CLIENT_ID, javaClient: 'consumer', waitMs: 0 });
+
     const subscription = new Subscription(connection, subscriptionOptions(options, connection), output);
     const printer = new Printer(context, connection.session, await formatterOf(context, connection, type));
+
     await interruptibly(output, async (interrupted) => {
       try {
         // A short --timeout-ms is meant for the records, and must leave time to connect.

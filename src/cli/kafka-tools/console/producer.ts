@@ -57,6 +57,7 @@ export const kafkaConsoleProducer = (defaultType?: SchemaType): Tool => ({
       ...TUNING_FLAGS.map((flag) => [flag, { value: 'number', help: 'tunes the Java client; has no effect' }]),
     ]),
   },
+
   async run(context) {
     const { options, output, connect } = context;
     const givenTopic = options.required('topic');
@@ -69,22 +70,26 @@ export const kafkaConsoleProducer = (defaultType?: SchemaType): Tool => ({
       if (options.integer(flag, 64) !== undefined)
         output.warn(`--${flag} has no effect, because it tunes the Java client.`);
     }
+
     const properties = pluginProperties(context, 'reader', [
       ...(type ? SCHEMA_READER_PROPERTIES : READER_PROPERTIES),
       'topic',
     ]);
     const topic = properties.get('topic') ?? givenTopic;
     const split = lineParser(properties);
+
     const connection = await connect({
       overrides: overridesOf(options),
       clientId: 'console-producer',
       javaClient: 'producer',
       waitMs: 0,
     });
+
     const encode =
       type &&
       (await schemaEncoder({ type, topic, properties, session: await registrySession(connection, properties) }));
     const parse: Parser = encode ? (line, number) => encode(split(line, number), number) : split;
+
     let exitCode = 0;
     const writer = new LineWriter(connection, {
       topic,
@@ -95,6 +100,7 @@ export const kafkaConsoleProducer = (defaultType?: SchemaType): Tool => ({
         exitCode = 1;
       },
     });
+
     await waitForBrokers(connection.client, {
       count: 1,
       timeoutMs: countOf(connection.settings, 'max.block.ms', 60_000),

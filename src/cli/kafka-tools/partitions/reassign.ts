@@ -113,6 +113,7 @@ async function* execute(...[options, connect]: Parameters<Action>): ReturnType<A
     (options.integer(name, 64) ?? -1) < 0 ? null : String(BigInt(options.required(name))),
   );
   const timeoutMs = options.integer('timeout', 64) ?? DEFAULT_TIMEOUT_MS;
+
   const { client, session } = await connect();
   const active = await listReassignments(client);
   if (active.length > 0 && !options.has('additional')) {
@@ -120,9 +121,11 @@ async function* execute(...[options, connect]: Parameters<Action>): ReturnType<A
       'Cannot execute because there is an existing partition assignment. Add --additional to start this one too, or to change the throttle.',
     );
   }
+
   const running = (await client.retrying(() => client.metadata([]))).brokers.map(({ nodeId }) => nodeId);
   const unknown = targets.flatMap(({ replicas }) => replicas).find((id) => !running.includes(id));
   if (unknown !== undefined) throw new ToolError(`Unknown broker id ${unknown}. The running brokers are ${running}.`);
+
   const current = await currentAssignments(
     client,
     targets.map(({ topic }) => topic),
@@ -130,12 +133,14 @@ async function* execute(...[options, connect]: Parameters<Action>): ReturnType<A
   const missing = targets.map(partitionName).filter((name) => !current.has(name));
   if (missing.length > 0)
     throw new ToolError(`There is no partition ${missing.join(', ')}.`, { kafkaError: 'UNKNOWN_TOPIC_OR_PARTITION' });
+
   const before = await withLogDirs(
     client,
     targets.map((each) => current.get(partitionName(each))!),
   );
   yield `Current partition replica assignment\n\n${assignmentsJson(before)}\n`;
   yield `Save this to use as the --${FILE} option during rollback`;
+
   const moves = movesOf(targets);
   if (rate || logDirRate) {
     yield 'Warning: You must run --verify periodically, until the reassignment completes, to ensure the throttle is removed.';
@@ -152,6 +157,7 @@ async function* execute(...[options, connect]: Parameters<Action>): ReturnType<A
     );
     yield `The replica-alter-dir throttle limit was set to ${logDirRate} B/s`;
   }
+
   const failed = await alterReassignments(client, targets, {
     allowReplicationFactorChange: !options.has(KEEPS_FACTOR),
   });

@@ -50,11 +50,14 @@ export async function describeTopics({ options, output, connect }: ToolContext):
   const pageSize = options.integer('partition-size-limit-per-response') ?? 2000;
   const filters = Object.entries(PARTITION_FILTERS).filter(([name]) => options.has(name));
   const showsOnlyOverrides = options.has('topics-with-overrides');
+
   const { client } = await connect();
   const topics = await selectedTopics(client, options);
   if (topics.length === 0) return;
+
   const reassignments = await client.retrying(() => unlessControllerSilent(client, () => reassignmentsOf(client)));
   if (reassignments === null) output.warn(`${LAST_KNOWN_STATE}, and reassignments are not shown.`);
+
   const request = (
     batch: readonly TopicMetadata[],
   ): Promise<[Map<string, Configs>, Map<string, Partition[]> | null]> => {
@@ -64,6 +67,7 @@ export async function describeTopics({ options, output, connect }: ToolContext):
       selectedId(options) === undefined ? partitionsOf(client, names, pageSize).catch(nullIfUnsupported) : null,
     ]);
   };
+
   const ordered = inHashOrder(topics, ({ name }) => name!, topics.length);
   for await (const [topic, batched] of withBatchResults(ordered, request)) {
     const name = topic.name!;
@@ -75,6 +79,7 @@ export async function describeTopics({ options, output, connect }: ToolContext):
     const partitions = (described?.get(name) ?? topic.partitions)
       .map((partition) => ({ ...partition, reassignment: moving.get(partition.partitionIndex) }))
       .sort((a, b) => a.partitionIndex - b.partitionIndex);
+
     const overrides = configs.filter(({ configSource }) => configSource !== DEFAULT_CONFIG_SOURCE);
     if (filters.length === 0 && (overrides.length > 0 || !showsOnlyOverrides)) {
       const id = topic.topicId === ZERO_UUID ? '' : `\tTopicId: ${topic.topicId}`;
@@ -83,6 +88,7 @@ export async function describeTopics({ options, output, connect }: ToolContext):
         `Topic: ${name}${id}\t${sizes}\tConfigs: ${overrides.map((each) => `${each.name}=${each.value}`)}`,
       ]);
     }
+
     if (showsOnlyOverrides) continue;
     const minIsr = Number(configs.find((each) => each.name === 'min.insync.replicas')?.value);
     const shown = partitions.filter(
