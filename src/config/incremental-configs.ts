@@ -21,6 +21,7 @@ export function applyBrokerChanges(
   changes: readonly ConfigChange[],
 ): IncrementalResult {
   const changed = new Map(configs);
+
   for (const { name, operation, value } of changes) {
     switch (operation) {
       case configOperation.SET:
@@ -40,6 +41,7 @@ export function applyBrokerChanges(
               : `${name} is not a list, so ${verb} does not apply to it. Use SET.`;
           return { kind: 'refused', error: 'INVALID_CONFIG', message };
         }
+
         const present = elements(changed.get(name) ?? configKey.defaultText ?? '');
         const given = elements(value ?? '');
         const [known, unwanted] = [new Set(present), new Set(given)];
@@ -58,6 +60,7 @@ export function applyBrokerChanges(
         };
     }
   }
+
   return { kind: 'changed', configs: changed };
 }
 

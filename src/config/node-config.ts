@@ -187,16 +187,19 @@ export class NodeConfig extends BrokerSettings {
     this.topics = composed.topics;
     this.logLevel = String(resolve(ottlaConfigs, 'ottla.log.level', this.settings).value).toUpperCase();
     ({ unknown: this.unknownNames, ignored: this.ignoredNames } = adviseOnNames(this, given, findings));
+
     this.nodeId = this.number('node.id');
     this.processRoles = new Set(this.list('process.roles') as ProcessRole[]); // validation allows only these values
     this.isBroker = this.processRoles.has('broker');
     this.isController = this.processRoles.has('controller');
+
     this.controllerListenerNames = this.list('controller.listener.names').map((name) => name.toUpperCase());
     this.securityProtocols = this.#effectiveSecurityProtocols();
     this.listeners = parseListeners(this.list('listeners'), this.securityProtocols, { distinctPorts: true }).map(
       (listener) => ({ ...listener, bindAddresses: bindAddresses(listener, profile) }),
     );
     findings.attempt(() => this.#assertListenerSettings());
+
     this.quorumVoters = parseVoters(this.list('controller.quorum.voters'));
     this.quorumBootstrapServers = parseBootstrapServers(this.list('controller.quorum.bootstrap.servers'));
     const isWholeCluster =
@@ -204,6 +207,7 @@ export class NodeConfig extends BrokerSettings {
       this.membership === null &&
       this.quorumVoters.length <= 1 &&
       this.quorumBootstrapServers.length <= 1;
+
     // --host does not apply to the controller listener, because other brokers may rely on its address and it must not
     // be exposed more widely. However, a configuration written for a container may give that listener the container's
     // host name, which cannot be bound outside the container. In a single-node cluster no other node connects to the
@@ -213,6 +217,7 @@ export class NodeConfig extends BrokerSettings {
       .filter((listener) => this.#isControllerListener(listener))
       .map((listener) => ({ ...listener, ...fallback }));
     this.brokerListeners = this.listeners.filter((listener) => !this.#isControllerListener(listener));
+
     const advertised = this.listOrNull('advertised.listeners');
     this.advertisedListenersConfigured = advertised !== null;
     const advertisedListeners =
@@ -230,12 +235,15 @@ export class NodeConfig extends BrokerSettings {
       return found === undefined ? [] : [found];
     });
     this.interBrokerListenerName = this.#interBrokerListenerName();
+
     this.logDirs = this.listOrNull('log.dirs') ?? this.list('log.dir');
     const metadataLogDir = this.textOrNull('metadata.log.dir') ?? this.logDirs[0]!;
     this.metadataLogDir = this.logDirs.find((each) => isSamePath(each, metadataLogDir)) ?? metadataLogDir;
+
     this.metricsEndpoint = this.#metricsEndpoint();
     this.httpHostNames = this.#httpHostNames();
     this.httpListenerNames = this.#httpListenerNames();
+
     this.registry = registrySettings(this.settings);
     const { port } = this.registry;
     const variables = composed.registryVariables;
@@ -246,6 +254,7 @@ export class NodeConfig extends BrokerSettings {
         ? null
         : { ...client, port, bindAddresses: registryAddresses(variables, client.bindAddresses) };
     this.registryHostNames = variables.hostNames;
+
     this.isResetEnabled = resolve(ottlaConfigs, 'ottla.reset.enable', this.settings).value === true;
     this.isGcTuningEnabled = resolve(ottlaConfigs, 'ottla.gc.tuning.enable', this.settings).value === true;
     this.isExplainLogEnabled = resolve(ottlaConfigs, 'ottla.explain.log.enable', this.settings).value === true;
@@ -262,8 +271,10 @@ export class NodeConfig extends BrokerSettings {
     };
     const ephemeralMaxBytes = resolve(ottlaConfigs, 'ottla.ephemeral.max.bytes', this.settings).value;
     this.ephemeralMaxBytes = ephemeralMaxBytes === null ? null : Number(ephemeralMaxBytes);
+
     this.clusterSize = clusterSize;
     this.isSingleNode = this.isBroker && isWholeCluster && clusterSize <= 1;
+
     checkTopology(this, findings);
     checkSecurityNames(this, given, findings);
     adviseOnValues(given, findings);

@@ -134,6 +134,7 @@ export function resolveTopicConfig(broker: BrokerSettings, overrides: Configs): 
   const difference = configs.get('message.timestamp.difference.max.ms')?.value;
   const policy = get<'LIST'>(configs, 'cleanup.policy');
   const [key, value] = [subjectStrategy(configs, 'key'), subjectStrategy(configs, 'value')];
+
   return {
     // `internal.segment.bytes` is for tests that need segments smaller than the minimum of `segment.bytes`.
     segmentBytes: getOrNull<'INT'>(configs, 'internal.segment.bytes') ?? get<'INT'>(configs, 'segment.bytes'),

@@ -78,6 +78,7 @@ function applySettingRules(config: BrokerSettings, apply: (rule: () => void) => 
   const givenAs = (stem: string): string =>
     ['ms', 'minutes', 'hours'].map((unit) => `${stem}.${unit}`).find((name) => config.settings.has(name)) ??
     `${stem}.ms`;
+
   check(logRollMs(config) >= 1, `${givenAs('log.roll')} is too low. The minimum is 1.`, givenAs('log.roll'));
   check(
     logRollJitterMs(config) >= 0,
@@ -90,6 +91,7 @@ function applySettingRules(config: BrokerSettings, apply: (rule: () => void) => 
     `${givenAs('log.retention')} is too low. Use 1 or more, or -1 for no limit.`,
     givenAs('log.retention'),
   );
+
   check(
     config.list('log.dirs').length + config.list('log.dir').length > 0,
     'No log directory is configured. Set log.dirs or log.dir.',
@@ -98,12 +100,14 @@ function applySettingRules(config: BrokerSettings, apply: (rule: () => void) => 
   );
   apply(() => assertCordonedDirectories(config));
   apply(() => assertTieredBroker(config));
+
   check(
     config.number('log.cleaner.dedupe.buffer.size') / Math.max(config.number('log.cleaner.threads'), 1) > 1024 * 1024,
     `log.cleaner.dedupe.buffer.size is too small for log.cleaner.threads=${config.number('log.cleaner.threads')}. Allow more than 1MB for each thread.`,
     'log.cleaner.dedupe.buffer.size',
     'log.cleaner.threads',
   );
+
   const fetchWaitMs = config.number('replica.fetch.wait.max.ms');
   check(
     fetchWaitMs <= config.number('replica.socket.timeout.ms'),
@@ -117,6 +121,7 @@ function applySettingRules(config: BrokerSettings, apply: (rule: () => void) => 
     'replica.fetch.wait.max.ms',
     'replica.lag.time.max.ms',
   );
+
   const queuedBytes = config.number('queued.max.request.bytes');
   check(
     queuedBytes <= 0 || queuedBytes >= config.number('socket.request.max.bytes'),
@@ -131,6 +136,7 @@ function applySettingRules(config: BrokerSettings, apply: (rule: () => void) => 
     'max.connections.per.ip.overrides',
   );
   apply(() => assertConnectionOverrides(config.text('max.connections.per.ip.overrides')));
+
   const idleMs = config.number('connections.max.idle.ms');
   const authenticationDelayMs = config.number('connection.failed.authentication.delay.ms');
   check(
@@ -140,9 +146,11 @@ function applySettingRules(config: BrokerSettings, apply: (rule: () => void) => 
     'connection.failed.authentication.delay.ms',
     'connections.max.idle.ms',
   );
+
   for (const kind of ['consumer', 'share', 'streams'] as const) apply(() => assertGroupBounds(config, kind));
   apply(() => atLeast(config, 'group.share.max.share.sessions', 'group.share.max.size'));
   apply(() => assertStreamsSettings(config));
+
   for (const name of ['offsets.topic.compression.codec', 'share.coordinator.state.topic.compression.codec'] as const) {
     const codec = config.number(name);
     check(codec >= 0 && codec < CODEC_COUNT, `${name} is ${codec}, which is not the ID of a compression codec.`, name);
@@ -230,6 +238,7 @@ function assertQuorumIsNamed(config: NodeView): void {
 function assertQuorum(config: NodeView): void {
   const voterIds = config.quorumVoters.map((voter) => voter.voterId);
   const voters = `controller.quorum.voters (${voterIds.join(', ')})`;
+
   if (config.isController) {
     ensure(
       voterIds.length === 0 || voterIds.includes(config.nodeId),
@@ -238,6 +247,7 @@ function assertQuorum(config: NodeView): void {
       'controller.quorum.voters',
       'node.id',
     );
+
     // A single node with the developer profile is the only voter, and opens no controller port.
     if (isSingleNode(config) && config.controllerListeners.length === 0) return;
     ensure(
@@ -261,6 +271,7 @@ function assertQuorum(config: NodeView): void {
     );
     return;
   }
+
   ensure(
     !voterIds.includes(config.nodeId),
     `process.roles makes node ${config.nodeId} only a broker, but it is listed in ${voters}. Give it another ID, or add the controller role.`,
@@ -300,6 +311,7 @@ function assertListeners(config: NodeView): void {
       'controller.listener.names',
     );
   }
+
   const advertised = config.advertisedBrokerListeners.map((listener) => listener.name);
   if (config.isBroker) {
     const names = config.listeners.map((listener) => listener.name);
@@ -317,6 +329,7 @@ function assertListeners(config: NodeView): void {
       'listeners',
     );
   }
+
   // A wildcard bind address is fine if the node advertises the address that each client connected to.
   if (config.profile === 'developer' && !config.advertisedListenersConfigured) return;
   for (const { host } of [...config.advertisedBrokerListeners, ...config.advertisedControllerListeners]) {

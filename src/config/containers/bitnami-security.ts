@@ -76,11 +76,13 @@ function applyTls(context: ImageContext, protocols: ReadonlyMap<string, string>)
     const name = `listener.name.${listener.toLowerCase()}.ssl.client.auth`;
     if (usesTls(protocol)) setDefault(context, name, textOf(context, variable), variable);
   }
+
   const type = textOf(context, 'KAFKA_TLS_TYPE')?.toUpperCase() ?? 'JKS';
   if (type !== 'JKS' && type !== 'PEM') {
     findings.problem(`KAFKA_TLS_TYPE is ${type}. Use JKS or PEM.`, []);
     return;
   }
+
   const password = textOf(context, 'KAFKA_CERTIFICATE_PASSWORD');
   const setPassword = (name: string): void => setDefault(context, name, password, 'KAFKA_CERTIFICATE_PASSWORD');
   const setFile = (name: string, fileName: string, path = findFile(context, `certs/${fileName}`)): void => {
@@ -94,9 +96,11 @@ function applyTls(context: ImageContext, protocols: ReadonlyMap<string, string>)
     else setDefault(context, name, readSecret(context, { variable: 'KAFKA_TLS_TYPE', path }) ?? undefined);
   };
   const hasOwn = (pattern: RegExp): boolean => [...given.keys()].some((name) => pattern.test(baseName(name)));
+
   setPassword('ssl.key.password');
   if (type === 'JKS') for (const store of ['keystore', 'truststore']) setPassword(`ssl.${store}.password`);
   for (const store of ['keystore', 'truststore']) setDefault(context, `ssl.${store}.type`, type);
+
   if (!hasOwn(/^ssl\.keystore\.(location|key)$/)) {
     if (type === 'JKS') setFile('ssl.keystore.location', 'kafka.keystore.jks');
     else {
@@ -104,6 +108,7 @@ function applyTls(context: ImageContext, protocols: ReadonlyMap<string, string>)
       setFile('ssl.keystore.certificate.chain', 'kafka.keystore.pem');
     }
   }
+
   if (!hasOwn(/^ssl\.truststore\.(location|certificates)$/)) {
     const path = textOf(context, 'KAFKA_TLS_TRUSTSTORE_FILE');
     setFile('ssl.truststore.location', `kafka.truststore.${type.toLowerCase()}`, path);

@@ -105,11 +105,13 @@ function fileProvider(
       return null;
     }
   };
+
   const roots = paths.flatMap((path) => {
     const real = isAbsolute(path) ? realPath(path) : null;
     if (real === null) throw ConfigError.invalid(limit, path, 'List absolute paths that exist.');
     return [real, path];
   });
+
   const fileOf = ({ path, key }: Lookup): string => {
     if (path === '') throw new ConfigError('The reference needs both a path and a key, separated by a colon.');
     if (isDirectory && /[/\\]/.test(key)) throw new ConfigError('The key must be the name of a file in the directory.');
@@ -117,6 +119,7 @@ function fileProvider(
     const file = resolve(isDirectory ? join(path, key) : path);
     return realPath(file) ?? file;
   };
+
   // Parsing takes much longer than reading, and many references usually name the same file.
   let parsed: { readonly bytes: Buffer; readonly properties: ReadonlyMap<string, string> } | null = null;
   return {
@@ -131,6 +134,7 @@ function fileProvider(
       } catch (error) {
         throw new ConfigError(readFailure(error));
       }
+
       if (isDirectory) return decodeText(bytes);
       if (parsed?.bytes.equals(bytes) !== true) parsed = { bytes, properties: propertiesOf(bytes) };
       const value = parsed.properties.get(lookup.key);

@@ -96,10 +96,12 @@ export function applySecurityFlags(context: ListenerContext, flags: SecurityFlag
   if (reportConflicts(context, flags)) return;
   const { settings } = context;
   const { tls, sasl, kerberos, awsIam, oidc, acl } = flags;
+
   const protocol = protocolOf(flags);
   renamePlaintextListener(settings, protocol);
   const listenerNames = [...listenerProtocols(settings).keys()];
   settings.set('listener.security.protocol.map', listenerNames.map((name) => `${name}:${protocol}`).join(','));
+
   if (tls !== null) {
     settings.set('ssl.keystore.type', 'PEM');
     settings.set('ssl.keystore.key', tls.keyPem);
@@ -107,11 +109,13 @@ export function applySecurityFlags(context: ListenerContext, flags: SecurityFlag
     settings.set('ssl.truststore.type', 'PEM');
     settings.set('ssl.truststore.certificates', tls.caPem);
   }
+
   if (sasl === null) return;
   const { users, node } = sasl;
   const added = [...new Set(ADDED_MECHANISMS.flatMap(([flag, mechanisms]) => (flags[flag] ? mechanisms : [])))];
   const isPinned = enableMechanisms(context, flags, [...PASSWORD_MECHANISMS, ...added]);
   const plainModule = { own: node, users: [...users, node], extra: isPinned ? { [NODE_LOGIN_OPTION]: 'true' } : {} };
+
   // The nodes log in to each other with PLAIN. With SCRAM, a client could replace their credential through the admin
   // API.
   settings.set('sasl.mechanism.inter.broker.protocol', 'PLAIN');
@@ -120,16 +124,19 @@ export function applySecurityFlags(context: ListenerContext, flags: SecurityFlag
     const text = loginModuleText(mechanism, mechanism === 'PLAIN' ? plainModule : { users });
     for (const name of listenerNames) settings.set(loginModuleSetting(name, mechanism), text);
   }
+
   const tokenOptions = { ...(awsIam && { ottlaAwsIam: 'true' }), ...(oidc && { ottlaOidcSecret: oidc.secretBase64 }) };
   for (const mechanism of added.filter((each) => each !== 'GSSAPI')) {
     const text = loginModuleText(mechanism, { users, extra: mechanism === 'OAUTHBEARER' ? tokenOptions : {} });
     for (const name of listenerNames) settings.set(loginModuleSetting(name, mechanism), text);
   }
+
   if (kerberos !== null) {
     settings.set('sasl.kerberos.service.name', kerberos.serviceName);
     const text = `${KERBEROS_LOGIN_MODULE} required principal="*" ${INLINE_KEYTAB_OPTION}="${kerberos.keytabBase64}";`;
     for (const name of listenerNames) settings.set(loginModuleSetting(name, 'GSSAPI'), text);
   }
+
   if (acl) settings.set('authorizer.class.name', STANDARD_AUTHORIZER);
   // The nodes must be super users under any authorizer, including one that the user configured without --acl.
   if (!settings.get('authorizer.class.name')?.trim()) return;
@@ -190,6 +197,7 @@ function reportConflicts({ given, settings, profile, findings }: ListenerContext
   const used = (['tls', 'sasl', 'kerberos', 'awsIam', 'oidc', 'acl'] as const).filter((flag) => flags[flag]);
   const all = used.map((flag) => flags.names[flag]).join(' and ');
   const reasons: string[] = [];
+
   for (const flag of used) {
     const own = [...given].filter(([name, { text }]) => DETERMINED[flag].test(baseName(name)) && text.trim() !== '');
     if (own.length === 0) continue;
@@ -199,6 +207,7 @@ function reportConflicts({ given, settings, profile, findings }: ListenerContext
       `${flags.names[flag]} cannot be combined with ${typed.join(', ')}, because it makes that choice itself. Remove one or the other.`,
     );
   }
+
   const audience = [...given].find(
     ([name, { text }]) => name.endsWith('sasl.oauthbearer.expected.audience') && text.trim() !== '',
   );
@@ -208,6 +217,7 @@ function reportConflicts({ given, settings, profile, findings }: ListenerContext
       `${audience[1].typed} is set, but IAM tokens have no audience. Remove it, or add ${flags.names.oidc}.`,
     );
   }
+
   const secured = [...listenerProtocols(settings)].find(([, protocol]) => protocol !== 'PLAINTEXT');
   if (secured !== undefined) {
     findings.mention('listeners');
@@ -216,6 +226,7 @@ function reportConflicts({ given, settings, profile, findings }: ListenerContext
         `Use PLAINTEXT listeners, or leave out ${all}.`,
     );
   }
+
   // The flags may add protection to the protocol that the user asked for, but must not remove any.
   const interBroker = given.get('security.inter.broker.protocol');
   const wanted = interBroker?.text.trim().toUpperCase() || 'PLAINTEXT';
@@ -227,6 +238,7 @@ function reportConflicts({ given, settings, profile, findings }: ListenerContext
         `Remove the setting, or use ${flags.names.tls} for SSL and ${flags.names.sasl} for SASL.`,
     );
   }
+
   const quorum = settings.get('controller.quorum.voters') || settings.get('controller.quorum.bootstrap.servers') || '';
   const isCombined = ['broker', 'controller'].every((role) => settings.get('process.roles')?.includes(role));
   if (profile === 'kafka' && (!isCombined || elementsOf(quorum).length > 1)) {
@@ -235,6 +247,7 @@ function reportConflicts({ given, settings, profile, findings }: ListenerContext
         'Use the ssl.* and sasl.* settings instead, or start the whole cluster with --brokers.',
     );
   }
+
   for (const reason of reasons) findings.problem(reason, []);
   return reasons.length > 0;
 }
