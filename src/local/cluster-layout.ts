@@ -236,6 +236,7 @@ export class ClusterDirectory {
     }
     const memberPaths = nodeIdsOf(options).map((nodeId) => memberPathOf(path, nodeId));
     checkRelease(options, memberPaths);
+
     const firstStart = FirstStart.begin(fileSystem, [path, ...memberPaths]);
     const lock = lockDirectory(fileSystem, path);
     if (isRefusal(lock)) {
@@ -246,11 +247,13 @@ export class ClusterDirectory {
         { code: 'OTTLA_DIRECTORY_LOCKED' },
       );
     }
+
     try {
       new CopyMarker(fileSystem, path).assertAbsent();
       const file = `${path}/${CLUSTER_FILE}`;
       const hasFile = fileSystem.exists(file);
       const known = hasFile ? readCluster(fileSystem, file) : clusterOfMembers(options);
+
       // The cluster cannot grow until all initial controllers are formatted. Otherwise the controllers could be
       // formatted with different sets of initial voters.
       if (known !== null && (brokers < known.brokers || (brokers > known.brokers && !known.isFormed))) {
@@ -264,6 +267,7 @@ export class ClusterDirectory {
           `${path} holds the cluster ${known.clusterId}, but cluster ${options.clusterId} is expected.`,
         );
       }
+
       // The topics are checked before the cluster grows. A cluster cannot shrink again, so a start that is certain to
       // fail must not add brokers.
       const overReplicated = options.topics?.find(({ replicationFactor }) => replicationFactor > brokers);
@@ -274,9 +278,11 @@ export class ClusterDirectory {
           { code: 'OTTLA_INVALID_OPTION' },
         );
       }
+
       if (known !== null) refuseDamagedMembers(options, known);
       const lostQuorum = known?.isFormed ? lostQuorumError(fileSystem, path, known) : null;
       if (lostQuorum !== null) throw lostQuorum;
+
       const cluster = known?.brokers === brokers ? known : await clusterOf(options, known);
       for (const memberPath of memberPaths) checkMemberLink(options, memberPath, cluster.clusterId);
       const directory = new ClusterDirectory(options, lock, cluster, known?.brokers ?? brokers);

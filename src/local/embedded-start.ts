@@ -42,10 +42,12 @@ export async function startBroker(
 ): Promise<{ node: Node; security: LocalSecurity }> {
   const { config, security } = loaded ?? (await loadPlanConfig(plan));
   const { ephemeral, policies, authorizer, frontEnd } = plan;
+
   return security.closingOnFailure(async () => {
     const needsBroker = plan.chaos ? '--chaos' : frontEnd.ownsProcess && !frontEnd.isStandalone && '--managed';
     if (needsBroker && !config.isBroker)
       throw invalidOption(`${needsBroker} needs a broker, but process.roles is only controller.`);
+
     if (!ephemeral) reportLinks(plan, config.origins?.directories ?? [], logger);
     const startup = await readStartup(plan, config, [config.metadataLogDir, ...config.logDirs], logger);
     const node = await Node.start({
@@ -71,6 +73,7 @@ export async function startBroker(
       ...(policies && { policies }),
       authorizer: authorizer && { authorize: authorizer },
     });
+
     if (frontEnd.ownsProcess) ownCli.propertiesFile = security.client?.propertiesFile;
     security.saveAddress(node.bootstrapServers, logger);
     reportRefusals(security.kdc, () => node.testkit);

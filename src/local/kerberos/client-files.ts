@@ -35,6 +35,7 @@ export function writeClientFiles(directory: string, running: RunningKdc, flags: 
   if (/\p{Cc}|%\{/u.test(directory)) {
     throw new Error('krb5.conf cannot name a path that contains a control character or "%{". Use another directory.');
   }
+
   // Some file systems ignore case, but alice and Alice are different users.
   const taken = new Set<string>();
   const pathFor = (names: readonly string[]): string => {
@@ -45,6 +46,7 @@ export function writeClientFiles(directory: string, running: RunningKdc, flags: 
     taken.add(name.toLowerCase());
     return join(directory, name);
   };
+
   const kerberos: KerberosFiles = {
     realm: REALM,
     serviceName: SERVICE_NAME,
@@ -59,6 +61,7 @@ export function writeClientFiles(directory: string, running: RunningKdc, flags: 
     })),
   };
   const propertiesFile = pathFor([CLI_PROPERTIES_FILE]);
+
   const contents = new Map<string, string | Buffer>([
     ...kerberos.users.map(({ username, keytabFile }) => [keytabFile, running.kdc.userKeytab(username)] as const),
     [kerberos.krb5ConfFile, krb5Conf(kerberos, join(directory, TICKET_CACHE_FILE))],
@@ -66,6 +69,7 @@ export function writeClientFiles(directory: string, running: RunningKdc, flags: 
     [kerberos.librdkafkaFile, librdkafkaProperties(kerberos, flags, join(directory, CA_CERTIFICATE_FILE))],
     [propertiesFile, clientProperties(flags)],
   ]);
+
   removeClientFiles(directory, new Set(contents.keys()));
   for (const [path, content] of contents) {
     const complete = typeof content === 'string' ? withStoredAddress(path, content) : content;

@@ -72,6 +72,7 @@ export class Project {
     this.#file = new YamlFile(path, readBytes(path));
     this.content = this.#file.read(PROJECT_SHAPE) as Content;
     const { topics = [], schemas = {}, acls, from, env = {}, ...plain } = this.content;
+
     // The options are added one by one, so that a contradiction gets the line of the later one.
     const checked = {};
     for (const [name, value] of Object.entries(plain)) {
@@ -79,6 +80,7 @@ export class Project {
     }
     for (const name of Object.keys(plain.config ?? {})) this.#at(`config/${name}`, () => refuseUnknownSettings([name]));
     this.#at('users', () => securityOf({ users: plain.users ?? [] }));
+
     this.env = env;
     const names = new Set<string>();
     this.options = {
