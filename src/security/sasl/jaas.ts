@@ -94,6 +94,7 @@ export function findLoginModules(
 ): readonly LoginModule[] {
   const className = LOGIN_MODULE_CLASSES[mechanism];
   const name = jaasSettingName(listenerName, mechanism);
+
   const text = settings.get(name);
   if (text !== undefined) {
     const module = parseJaas(text, name);
@@ -103,6 +104,7 @@ export function findLoginModules(
       name,
     );
   }
+
   const byDefault =
     mechanism === 'GSSAPI' && !settings.has('sasl.enabled.mechanisms')
       ? ` sasl.enabled.mechanisms is not set, and its default is GSSAPI (Kerberos). The others are ${SASL_MECHANISMS.join(', ')}.`
@@ -123,6 +125,7 @@ export function findLoginModules(
       'sasl.jaas.config',
     );
   }
+
   for (const module of section) assertSupported(module);
   const matching = section.filter((module) => module.className === className);
   for (const module of matching) assertNoPlaceholder(module);

@@ -193,6 +193,7 @@ function jwtValidator(
 ): TokenValidator {
   const { signedTokens, unsecuredTokens } = saslServerHandlers;
   const handler = settings.textOrNull(HANDLER);
+
   if (signedTokens.some((className) => className === handler)) {
     if (!settings.textOrNull(JWKS_URL)) {
       throw settingError(
@@ -205,6 +206,7 @@ function jwtValidator(
     const validate = signedTokenValidator(settings, keysOf(settings, module), clock);
     return withPinnedScopes(validate, settings, settings.text('sasl.oauthbearer.scope.claim.name'));
   }
+
   // Without a handler for signed tokens, Kafka ignores the settings for signed tokens and accepts unsigned tokens from
   // anyone. Ottla refuses that configuration, unless the handler for unsigned tokens is set explicitly.
   const unused = SIGNED_TOKEN_SETTINGS.find((name) => settings.settings.get(name)?.trim());
@@ -222,6 +224,7 @@ function jwtValidator(
       throw new TokenError('it is a JWT, but the listener accepts only IAM tokens');
     };
   }
+
   if (unused !== undefined && handler !== unsecuredTokens) {
     const ownHandler = `listener.name.${settings.listenerName.toLowerCase()}.oauthbearer.${HANDLER}`;
     throw settingError(
@@ -232,6 +235,7 @@ function jwtValidator(
       ownHandler,
     );
   }
+
   warn(`listener ${settings.listenerName} accepts unsigned OAUTHBEARER tokens, so a client can log in as any user`);
   const scopeClaim = module.options.get('unsecuredValidatorScopeClaimName')?.trim() || 'scope';
   return withPinnedScopes(unsecuredTokenValidator(module, clock), settings, scopeClaim);

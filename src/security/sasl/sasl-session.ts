@@ -262,6 +262,7 @@ export class SaslSession {
     if (this.#login !== null && this.#login.mechanismName !== mechanismName) {
       return this.#fail(`the client changed its mechanism from ${this.#login.mechanismName} to ${mechanismName}`);
     }
+
     const apiKey = apiKeyOf(frame);
     if (!isBare && apiKey !== saslAuthenticateRequest.apiKey) {
       // In this phase, dispatch returns ILLEGAL_SASL_STATE in the request's own response type.
@@ -270,6 +271,7 @@ export class SaslSession {
     }
     const request = isBare ? undefined : readRequest(saslAuthenticateRequest, saslAuthenticateResponse, frame);
     if (request === null) return this.#fail('the SaslAuthenticate request cannot be decoded');
+
     let step: SaslStep;
     let sessionLifetimeMs = 0;
     try {
@@ -290,6 +292,7 @@ export class SaslSession {
         request?.respond({ errorCode: errorCode('SASL_AUTHENTICATION_FAILED'), errorMessage: clientMessage }),
       );
     }
+
     if (isBare && step.omitsBareFrame) return null;
     const response = request?.respond({ authBytes: step.challenge, sessionLifetimeMs }) ?? frameBytes(step.challenge);
     if (step.failure === undefined) return response;

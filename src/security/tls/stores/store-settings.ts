@@ -64,10 +64,12 @@ function storeFile(settings: ListenerSettings, store: 'keystore' | 'truststore',
     if (isSet(password)) throw requires(password, location);
     return null;
   }
+
   const format = type.value?.toUpperCase();
   if (format !== 'JKS' && format !== 'PKCS12' && format !== 'PEM') {
     throw settingError(`${type.name} must be JKS, PKCS12 or PEM.`, type.name);
   }
+
   const isPem = format === 'PEM';
   if (isSet(inline) && !isPem)
     throw settingError(`${inline.name} is set, so ${type.name} must be PEM.`, inline.name, type.name);
@@ -89,6 +91,7 @@ function storeFile(settings: ListenerSettings, store: 'keystore' | 'truststore',
       ...(store === 'keystore' ? ['ssl.key.password'] : []),
     );
   }
+
   if (!isSet(location)) return null;
   if (location.value === '') throw ConfigError.invalid(location.name, '', 'Name a file, or remove the setting.');
   // PEM text is rejected here, because later errors quote the location and would reveal a pasted private key.
