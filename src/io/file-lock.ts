@@ -54,15 +54,18 @@ let nonces = 0;
 export function acquireFileLock(path: string, nowMs?: number): FileLock | LockRefusal {
   const directory = fs.realpathSync(dirname(resolve(path)));
   const name = join(directory, basename(path));
+
   const held = heldHere();
   // Only the native function resolves short names on Windows, and case on macOS. It fails on some RAM disks.
   const key = pathKey(join(attempt(() => fs.realpathSync.native(directory)) ?? directory, basename(path)));
   if (held.has(key)) return HELD_BY_THIS_PROCESS;
+
   // A broken link has no holder, but would keep the name taken.
   if (isLink(name) && !fs.existsSync(name)) removeFile(name);
   // This check precedes listening, so that two processes that start together cannot both refuse because of the other.
   const unnamed = refusalOfUnnamedHolder(name);
   if (unnamed !== null) return unnamed;
+
   // The process id alone is not unique: every container has a process 1.
   const draft = `${name}.${[process.pid, process.hrtime.bigint(), nonces++].map((n) => n.toString(36)).join('-')}`;
   // Start listening first, so that the lock file never names a socket that is not listening yet.
@@ -74,6 +77,7 @@ export function acquireFileLock(path: string, nowMs?: number): FileLock | LockRe
       socket?.close();
       return refusal;
     }
+
     held.add(key);
     removeClosedSockets(name, `${draft}.sock`);
     let isReleased = false;
