@@ -108,6 +108,7 @@ async function serve(plan: StartPlan, image: ImageHooks, announce: Announce): Pr
   let node: Node | null = null;
   let record: InstanceRecord | null = null;
   let stopping = false;
+
   const exit = (): never => {
     logger.info('stopped');
     process.exit(0);
@@ -118,6 +119,7 @@ async function serve(plan: StartPlan, image: ImageHooks, announce: Announce): Pr
       process.exit(1);
     });
   };
+
   onStopSignals(systemClock, {
     stop(signal) {
       stopping = true;
@@ -131,6 +133,7 @@ async function serve(plan: StartPlan, image: ImageHooks, announce: Announce): Pr
     },
     forceExit: () => process.exit(1),
   });
+
   const loaded = await loadPlanConfig(plan);
   const { security } = loaded;
   record = new InstanceRecord({
@@ -141,6 +144,7 @@ async function serve(plan: StartPlan, image: ImageHooks, announce: Announce): Pr
     optionsDigest: optionsDigest(plan, loaded.sources),
   });
   if (security.caCertificate !== null) record.update({ caCertificate: security.caCertificate });
+
   const startNode = async (given: Pick<PlanConfig, 'config'>) => {
     const { node } = await startBroker(plan, logger, { ...loaded, ...given });
     try {
@@ -150,6 +154,7 @@ async function serve(plan: StartPlan, image: ImageHooks, announce: Announce): Pr
       throw error;
     }
   };
+
   const {
     config,
     chaosSeed,
@@ -159,6 +164,7 @@ async function serve(plan: StartPlan, image: ImageHooks, announce: Announce): Pr
     : meetBrokers(plan, { ...image, loaded, logger }, startNode));
   node = started;
   if (stopping) return stop();
+
   const { advertised, nodeId, bootstrapServers } = node;
   record.update({
     state: 'serving',
@@ -168,6 +174,7 @@ async function serve(plan: StartPlan, image: ImageHooks, announce: Announce): Pr
     processRoles: [...config.processRoles],
     brokers: [{ nodeId, pid: process.pid, bootstrapServers }],
   });
+
   const registryUrl = bootstrapServesRegistry(config) ? node.schemaRegistryUrl : null;
   announce(record, {
     isBroker: config.isBroker,
@@ -184,6 +191,7 @@ async function serve(plan: StartPlan, image: ImageHooks, announce: Announce): Pr
     const isKraft = loaded.config.zooKeeperSettings === null;
     for (const line of isKraft ? kraftStartedLines(nodeId, config) : zooKeeperStartedLines(nodeId)) logger.info(line);
   }
+
   systemTimer.schedule(DEFERRED_INIT_DELAY_MS, () => {
     prepareForLoad(config);
     void warnOfUnknownHosts(advertised, logger);
