@@ -5,13 +5,22 @@
  */
 import type { SliceBudget } from '../../base/steps.ts';
 import type { CoordinatorCounters } from '../../coordinator/counters.ts';
-import type { GroupCoordinator } from '../../coordinator/group/group-coordinator.ts';
+import type { GroupCoordinator, ListedGroup } from '../../coordinator/group/group-coordinator.ts';
 import type { StreamsHeartbeatService } from '../../coordinator/group/streams/streams-heartbeat-service.ts';
 import type { MetricCollection, MetricSource } from '../../metrics/metric-family.ts';
 import type { PartitionLookup } from '../../replication/partition-lookup.ts';
 import { type ShareGroupMetricsOptions, ShareGroupScrape } from './share-group-metrics.ts';
 
 type GroupsView = Pick<GroupCoordinator, 'listGroups' | 'fetchOffsets' | 'describeGroups' | 'describeConsumerGroups'>;
+type StreamsView = Pick<StreamsHeartbeatService, 'memberCountOf' | 'rebalanceCount'>;
+
+interface GroupSources {
+  readonly groups: GroupsView;
+  readonly partitions: PartitionLookup;
+  readonly timeBudget: SliceBudget;
+  readonly share: ShareGroupScrape | null;
+  readonly streams: StreamsView | undefined;
+}
 
 /**
  * The limits on the size of a scrape. Groups and offsets beyond these limits are omitted, and
@@ -38,59 +47,19 @@ export function groupMetrics(
   timeBudget: SliceBudget,
   limits: GroupMetricsLimits,
   shareOptions?: ShareGroupMetricsOptions,
-  streams?: Pick<StreamsHeartbeatService, 'memberCountOf' | 'rebalanceCount'>,
+  streams?: StreamsView,
 ): MetricSource {
   return async (samples) => {
     const { groups: listed } = await groups.listGroups([], []);
-
-    const countByKind = new Map<string, number>();
-    for (const { groupType, groupState } of listed) {
-      const kind = `${groupType} ${groupState}`;
-      countByKind.set(kind, (countByKind.get(kind) ?? 0) + 1);
-    }
-    for (const [kind, count] of countByKind) {
-      const [protocol, state] = kind.split(' ');
-      samples.add('kafka_server_group_coordinator_metrics_group_count', count, { protocol: protocol!, state: state! });
-    }
+    addGroupCounts(samples, listed);
 
     const share = shareOptions === undefined ? null : new ShareGroupScrape(shareOptions, samples);
     if (streams !== undefined) {
       samples.add('kafka_server_group_coordinator_metrics_streams_group_rebalance_total', streams.rebalanceCount);
     }
 
-    let remaining = limits.offsets;
-    let incompleteGroups = 0;
-    for (const { groupId, groupType } of listed.slice(0, limits.groups)) {
-      // Describing all groups can take more than 50 ms, so the loop is time-sliced.
-      if (timeBudget.isSpent()) await timeBudget.nextIteration();
-
-      const described =
-        groupType === 'classic'
-          ? await groups.describeGroups([groupId], DESCRIBE_VERSION)
-          : groupType === 'consumer'
-            ? await groups.describeConsumerGroups([groupId])
-            : [];
-      if (described[0]?.error === 'NONE') {
-        samples.add('kafka_consumergroup_members', described[0].members.length, { consumergroup: groupId });
-      }
-      const streamsMembers = groupType === 'streams' ? (streams?.memberCountOf(groupId) ?? null) : null;
-      if (streamsMembers !== null)
-        samples.add('kafka_consumergroup_members', streamsMembers, { consumergroup: groupId });
-      const isShare = groupType === 'share' && share !== null;
-      if (isShare) share.addMembers(groupId);
-
-      // Stop fetching offsets once the limit is exceeded, so that the limit bounds the work as well as the output.
-      let added: number | null = null;
-      const weight = 1 + Math.floor(groupId.length / ID_LENGTH_PER_OFFSET);
-      if (remaining >= 0) {
-        const allowed = Math.floor(remaining / weight);
-        added = await (isShare
-          ? share.addOffsets(groupId, allowed)
-          : addOffsets(samples, groups, partitions, groupId, allowed));
-      }
-      remaining -= (added ?? 0) * weight;
-      if (added === null || remaining < 0) incompleteGroups++;
-    }
+    const sources = { groups, partitions, timeBudget, share, streams };
+    const incompleteGroups = await addEachGroup(samples, sources, listed.slice(0, limits.groups), limits.offsets);
 
     share?.end();
     samples.add('ottla_metrics_omitted_groups', Math.max(0, listed.length - limits.groups), { limit: 'groups' });
@@ -117,6 +86,67 @@ export function coordinatorMetrics(counters: {
       samples.add('ottla_coordinator_timed_out_writes_total', counted.timedOutWrites, { coordinator });
     }
   };
+}
+
+function addGroupCounts(samples: MetricCollection, listed: readonly ListedGroup[]): void {
+  const countByKind = new Map<string, number>();
+  for (const { groupType, groupState } of listed) {
+    const kind = `${groupType} ${groupState}`;
+    countByKind.set(kind, (countByKind.get(kind) ?? 0) + 1);
+  }
+  for (const [kind, count] of countByKind) {
+    const [protocol, state] = kind.split(' ');
+    samples.add('kafka_server_group_coordinator_metrics_group_count', count, { protocol: protocol!, state: state! });
+  }
+}
+
+/** Adds the members and offsets of each group. Returns the number of groups whose offsets are incomplete. */
+async function addEachGroup(
+  samples: MetricCollection,
+  { groups, partitions, timeBudget, share, streams }: GroupSources,
+  listed: readonly ListedGroup[],
+  offsetsMax: number,
+): Promise<number> {
+  let remaining = offsetsMax;
+  let incompleteGroups = 0;
+  for (const group of listed) {
+    // Describing all groups can take more than 50 ms, so the loop is time-sliced.
+    if (timeBudget.isSpent()) await timeBudget.nextIteration();
+
+    const { groupId, groupType } = group;
+    const memberCount = await memberCountOf(groups, streams, group);
+    if (memberCount !== null) samples.add('kafka_consumergroup_members', memberCount, { consumergroup: groupId });
+    const isShare = groupType === 'share' && share !== null;
+    if (isShare) share.addMembers(groupId);
+
+    // Stop fetching offsets once the limit is exceeded, so that the limit bounds the work as well as the output.
+    let added: number | null = null;
+    const weight = 1 + Math.floor(groupId.length / ID_LENGTH_PER_OFFSET);
+    if (remaining >= 0) {
+      const allowed = Math.floor(remaining / weight);
+      added = await (isShare
+        ? share.addOffsets(groupId, allowed)
+        : addOffsets(samples, groups, partitions, groupId, allowed));
+    }
+    remaining -= (added ?? 0) * weight;
+    if (added === null || remaining < 0) incompleteGroups++;
+  }
+  return incompleteGroups;
+}
+
+/** Returns null if the group cannot be described, and for a share group, whose members `ShareGroupScrape` counts. */
+async function memberCountOf(
+  groups: GroupsView,
+  streams: StreamsView | undefined,
+  { groupId, groupType }: ListedGroup,
+): Promise<number | null> {
+  if (groupType === 'streams') return streams?.memberCountOf(groupId) ?? null;
+  if (groupType !== 'classic' && groupType !== 'consumer') return null;
+
+  const [described] = await (groupType === 'classic'
+    ? groups.describeGroups([groupId], DESCRIBE_VERSION)
+    : groups.describeConsumerGroups([groupId]));
+  return described?.error === 'NONE' ? described.members.length : null;
 }
 
 /**
