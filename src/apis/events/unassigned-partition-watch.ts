@@ -114,8 +114,25 @@ export class UnassignedPartitionWatch {
     this.#schedule();
   }
 
-  #checkGroup({ groupId, members, assignedMs = 0 }: DescribedGroup): void {
-    const { image, events } = this.#dependencies;
+  #checkGroup(group: DescribedGroup): void {
+    const gaps = this.#newPartitionsFor(group);
+    if (gaps.size === 0) return;
+
+    this.#removeAssigned(gaps, group);
+
+    const { events } = this.#dependencies;
+    const { groupId } = group;
+    for (const [topic, gap] of gaps) {
+      if (gap.size === 0) continue;
+      const { suspects } = this.#byTopic.get(topic)!;
+      if (suspects.has(groupId)) events.report(unassigned({ group: groupId, topic }, gap));
+      suspects.add(groupId);
+    }
+  }
+
+  /** Returns the new partitions of each watched topic that the group's members want to consume. */
+  #newPartitionsFor({ groupId, members }: DescribedGroup): Map<string, Set<number>> {
+    const { image } = this.#dependencies;
     const gaps = new Map<string, Set<number>>();
     for (const { clientId, memberMetadata } of members) {
       const topics = subscribedTopicsOf([memberMetadata]) ?? new Set<string>();
@@ -126,7 +143,11 @@ export class UnassignedPartitionWatch {
         gaps.set(topic, new Set(partitions.filter((partition) => partition >= growth.firstNewPartition)));
       }
     }
-    if (gaps.size === 0) return;
+    return gaps;
+  }
+
+  /** Removes the partitions that a member has, and those that the assignor knew of and has left out. */
+  #removeAssigned(gaps: ReadonlyMap<string, Set<number>>, { members, assignedMs = 0 }: DescribedGroup): void {
     for (const { memberAssignment } of members) {
       for (const { topic, partitions } of decodeAssignment(memberAssignment)?.assignedPartitions ?? []) {
         const gap = gaps.get(topic);
@@ -138,12 +159,6 @@ export class UnassignedPartitionWatch {
         const knownCount = assignedMs >= changedMs ? Infinity : (this.#formerCounts.get(topic) ?? 0);
         for (const partition of gap) if (partition < knownCount) gap.delete(partition);
       }
-    }
-    for (const [topic, gap] of gaps) {
-      if (gap.size === 0) continue;
-      const { suspects } = this.#byTopic.get(topic)!;
-      if (suspects.has(groupId)) events.report(unassigned({ group: groupId, topic }, gap));
-      suspects.add(groupId);
     }
   }
 }
