@@ -123,7 +123,7 @@ export class LogWriter {
   #flushTimer: TimerHandle | null = null;
   #failure: StorageError | null = null;
   /** The reason why writes are paused, or null. */
-  #held: StorageError | null = null;
+  #pauseCause: StorageError | null = null;
   #retryTimer: TimerHandle | null = null;
   #hasReportedPostponedSync = false;
 
@@ -151,8 +151,8 @@ export class LogWriter {
   }
 
   /** The reason why writes are paused for lack of disk space or file descriptors, or null if they are not. */
-  get held(): StorageError | null {
-    return this.#held;
+  get pauseCause(): StorageError | null {
+    return this.#pauseCause;
   }
 
   /** Whether a large backlog is queued behind the write in flight, which means that the disk is not keeping up. */
@@ -298,23 +298,23 @@ export class LogWriter {
     }
     this.#inFlight = null;
     this.#queue.unshift(group);
-    this.#retryTimer = this.#environment.timer.schedule(SHORTAGE_RETRY_MS, () => this.retryHeld());
+    this.#retryTimer = this.#environment.timer.schedule(SHORTAGE_RETRY_MS, () => this.retryPausedWrites());
     this.#wakeWriteWaiters();
-    if (this.#held !== null) return;
-    this.#held = asStorageError(error);
-    this.#environment.writesPaused(this.#topicPartition, this.#held);
+    if (this.#pauseCause !== null) return;
+    this.#pauseCause = asStorageError(error);
+    this.#environment.writesPaused(this.#topicPartition, this.#pauseCause);
   }
 
   /** Retries the paused write immediately. */
-  retryHeld(): void {
+  retryPausedWrites(): void {
     this.#retryTimer?.cancel();
     this.#retryTimer = null;
     this.#writeQueued();
   }
 
   /** Completes the paused writes without writing them. The caller must delete their segments at once. */
-  skipHeld(): void {
-    if (this.#held === null || this.#inFlight !== null) return;
+  skipPausedWrites(): void {
+    if (this.#pauseCause === null || this.#inFlight !== null) return;
     for (const group of this.#queue.splice(0)) {
       this.#inFileEndOffset = group.endOffset;
       this.#writtenEndOffset = group.endOffset;
@@ -322,17 +322,17 @@ export class LogWriter {
       group.resolve();
     }
     this.#open = null;
-    this.#held = null;
+    this.#pauseCause = null;
     this.#environment.writesPaused(this.#topicPartition, null);
-    this.retryHeld();
+    this.retryPausedWrites();
   }
 
   #writeDone(group: WriteGroup): void {
     this.#environment.files.release(group.segment.file);
     if (this.#inFlight !== group) return; // The write was discarded in the meantime.
     this.#inFlight = null;
-    if (this.#held !== null) {
-      this.#held = null;
+    if (this.#pauseCause !== null) {
+      this.#pauseCause = null;
       this.#environment.writesPaused(this.#topicPartition, null);
     }
 

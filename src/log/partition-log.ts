@@ -187,7 +187,7 @@ export class PartitionLog {
    */
   appendAsLeader(records: Buffer, options: AppendAsLeaderOptions): AppendResult {
     if (this.offline) return this.#storageError();
-    if (this.#state.writer.held !== null) return this.#writesPausedError(this.#state.writer.held);
+    if (this.#state.writer.pauseCause !== null) return this.#writesPausedError(this.#state.writer.pauseCause);
     if (options.origin === 'raft-leader') return this.#appendReady(records, options.leaderEpoch, 'raft-leader');
 
     const nowMs = options.nowMs ?? this.#state.environment.clock.nowMs();
@@ -289,8 +289,8 @@ export class PartitionLog {
     if (this.offline) return this.#storageError();
     // While writes are paused, only the metadata log accepts appends, because the quorum waits for a write however long
     // it takes.
-    if (this.#state.writer.held !== null && this.topicPartition.topic !== CLUSTER_METADATA_TOPIC) {
-      return this.#writesPausedError(this.#state.writer.held);
+    if (this.#state.writer.pauseCause !== null && this.topicPartition.topic !== CLUSTER_METADATA_TOPIC) {
+      return this.#writesPausedError(this.#state.writer.pauseCause);
     }
     return this.#appendReady(records, leaderEpoch, 'replication');
   }
@@ -753,13 +753,13 @@ export class PartitionLog {
   /** Deletes the records, even those whose writes are paused. The offsets and the producer state are kept. */
   discardRecords(): void {
     this.roll();
-    if (this.#state.segments.active.size === 0) this.#state.writer.skipHeld();
+    if (this.#state.segments.active.size === 0) this.#state.writer.skipPausedWrites();
     this.deleteSegmentsBefore(this.logEndOffset);
   }
 
   /** If writes are paused, retries them without waiting for the next periodic attempt. */
   retryPausedWrites(): void {
-    if (this.#state.writer.held !== null) this.#state.writer.retryHeld();
+    if (this.#state.writer.pauseCause !== null) this.#state.writer.retryPausedWrites();
   }
 
   /** Resolves when everything appended so far is synced. Rejects with StorageError. */
@@ -806,12 +806,12 @@ export class PartitionLog {
     }
     // Wait for the write in flight, because it may still find the disk full.
     await this.#state.writer.settled();
-    if (this.#state.writer.held !== null) {
-      this.#state.writer.retryHeld();
+    if (this.#state.writer.pauseCause !== null) {
+      this.#state.writer.retryPausedWrites();
       await this.#state.writer.settled();
       // If the disk is still full, drop the queued appends, which were never acknowledged. The next start runs
       // recovery.
-      if (this.#state.writer.held !== null) this.#state.writer.fail(this.#state.writer.held);
+      if (this.#state.writer.pauseCause !== null) this.#state.writer.fail(this.#state.writer.pauseCause);
     }
     await this.#state.writer.drained();
     if (this.#hasNothingToPersist()) {

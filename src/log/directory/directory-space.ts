@@ -16,7 +16,7 @@ export class DirectorySpace {
   readonly #diskSpace = new DiskSpaceGuard(() => this.volumeSize(), APPEND_RESERVE_FRACTION);
   readonly #admission: AppendAdmission;
   /** Maps each log whose writes are paused (`topic-partition`) to the reason for the pause. */
-  readonly #heldLogs = new Map<string, string>();
+  readonly #pausedLogs = new Map<string, string>();
   #simulatedFull: SimulatedCondition['full'] = null;
 
   constructor(options: LogDirectoryOptions & DirectoryHealth, writes: SegmentWrites) {
@@ -53,8 +53,9 @@ export class DirectorySpace {
     let bytes = 0;
     for (const { topic, partition, records } of batches) {
       bytes += records?.length ?? 0;
-      const held = this.#heldLogs.size === 0 ? undefined : this.#heldLogs.get(partitionDirectoryName(topic, partition));
-      if (held !== undefined) return held;
+      const reason =
+        this.#pausedLogs.size === 0 ? undefined : this.#pausedLogs.get(partitionDirectoryName(topic, partition));
+      if (reason !== undefined) return reason;
     }
     return this.#admission.admit(bytes);
   }
@@ -71,7 +72,7 @@ export class DirectorySpace {
   }
 
   get hasPausedWrites(): boolean {
-    return this.#heldLogs.size > 0;
+    return this.#pausedLogs.size > 0;
   }
 
   get simulatesFullDisk(): boolean {
@@ -87,7 +88,7 @@ export class DirectorySpace {
   writesPaused({ topic, partition }: TopicPartition, error: StorageError | null, log: PartitionLog | undefined): void {
     const name = partitionDirectoryName(topic, partition);
     if (error === null) {
-      this.#heldLogs.delete(name);
+      this.#pausedLogs.delete(name);
       this.#options.logger.info('writes resumed', { log: name });
       return;
     }
@@ -97,11 +98,11 @@ export class DirectorySpace {
       reason: withRemedy(error),
     });
     if (log === undefined) return;
-    this.#heldLogs.set(name, error.message);
+    this.#pausedLogs.set(name, error.message);
     this.#options.onWritesPaused?.(log);
   }
 
   logReleased(name: string): void {
-    this.#heldLogs.delete(name);
+    this.#pausedLogs.delete(name);
   }
 }

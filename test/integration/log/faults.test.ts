@@ -41,7 +41,7 @@ function failingFrom(
 }
 
 /** On a full disk an operation waits instead of failing. Here it waits forever, because the clock stands still. */
-async function unlessHeld(work: Promise<void>): Promise<void> {
+async function unlessPaused(work: Promise<void>): Promise<void> {
   let isOver = false;
   const timeBudget = async (): Promise<void> => {
     for (let turn = 0; turn < 100 && !isOver; turn++) await new Promise((resolve) => setImmediate(resolve));
@@ -66,7 +66,7 @@ async function live(disk: SimulatedDisk, history: LogHistory, time: VirtualTime)
     await directory.close({ brokerEpoch: 1 });
   };
   try {
-    await unlessHeld(lived());
+    await unlessPaused(lived());
   } finally {
     directory.abandon();
   }
@@ -183,9 +183,9 @@ test('a seeded sequence of random faults and crashes', async () => {
         directory = opened.directory;
         const { log } = opened;
         for (let step = 0; step < 12; step++) {
-          await unlessHeld(history.append(log, 1 + nextInt(3), nextInt(2) === 0 ? {} : { producerId: 7 }));
+          await unlessPaused(history.append(log, 1 + nextInt(3), nextInt(2) === 0 ? {} : { producerId: 7 }));
           if (nextInt(4) === 0) log.roll();
-          if (nextInt(5) === 0) await unlessHeld(log.flush());
+          if (nextInt(5) === 0) await unlessPaused(log.flush());
           flushed = log.flushedEndOffset;
         }
       } catch {

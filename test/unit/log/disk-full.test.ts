@@ -22,26 +22,26 @@ const onWrites = (code: DiskFault) => (operation: DiskOperation) => (operation.k
 
 async function open(disk: SimulatedDisk, config: Partial<LogConfig> = {}) {
   const time = new VirtualTime();
-  const held: PartitionLog[] = [];
+  const paused: PartitionLog[] = [];
   const offline: Error[] = [];
   const options = {
     time,
-    onWritesPaused: (log: PartitionLog) => held.push(log),
+    onWritesPaused: (log: PartitionLog) => paused.push(log),
     onOffline: (error: Error) => offline.push(error),
   };
-  return { ...(await openLog(disk, config, options)), time, held, offline };
+  return { ...(await openLog(disk, config, options)), time, paused, offline };
 }
 
 describe('a full disk', () => {
   test('keeps pending appends, rejects new ones, serves reads, and resumes by itself when space is freed', async () => {
     const disk = newDisk();
-    const { log, directory, time, held, offline } = await open(disk);
+    const { log, directory, time, paused, offline } = await open(disk);
     await append(log, batchOf(['before']));
     disk.fault = onWrites('ENOSPC');
     const waiting = log.appendAsLeader(batchOf(['waits']), client);
     expect(waiting).toMatchObject({ kind: 'appended', firstOffset: 1 });
     await Promise.resolve();
-    expect(held).toEqual([log]);
+    expect(paused).toEqual([log]);
     expect(log.appendAsLeader(batchOf(['refused']), client)).toMatchObject({
       ...refused,
       message: expect.stringContaining('ENOSPC'),
@@ -50,7 +50,7 @@ describe('a full disk', () => {
     const read = await log.read(0, 1000, { minOneBatch: true, endOffset: 1 });
     expect(read).toMatchObject({ kind: 'records', nextOffset: 1 });
     for (let i = 0; i < 5; i++) time.advance(500);
-    expect(held).toHaveLength(1);
+    expect(paused).toHaveLength(1);
     disk.fault = null;
     time.advance(500);
     if (waiting.kind === 'appended') await waiting.written;
@@ -65,14 +65,14 @@ describe('a full disk', () => {
     const disk = newDisk();
     let freeBytes = 1e6;
     disk.volumeSize = () => ({ totalBytes: 100e6, usableBytes: 0, freeBytes });
-    const { log, directory, time, held } = await open(disk);
+    const { log, directory, time, paused } = await open(disk);
     const metadata = await directory.openMetadataLog(log.config);
     await append(log, batchOf(['before']));
     freeBytes = 500_050;
     const large = () => batchOf(['x'.repeat(100_000)]);
     const waiting = log.appendAsLeader(large(), client);
     await Promise.resolve();
-    expect(held).toEqual([log]);
+    expect(paused).toEqual([log]);
     expect(log.appendAsLeader(batchOf(['refused']), client)).toMatchObject({
       ...refused,
       message: expect.stringContaining('500050 bytes are left'),
@@ -387,7 +387,7 @@ describe('a compaction', () => {
 describe('running out of file handles', () => {
   test('takes handles from idle logs for every write of a busy log', async () => {
     const disk = newDisk();
-    const { directory, log, held } = await open(disk, { segmentBytes: 300, indexIntervalBytes: 1 });
+    const { directory, log, paused } = await open(disk, { segmentBytes: 300, indexIntervalBytes: 1 });
     const needsHandle = new Set(['open', 'create', 'list', 'sync-directory']);
     disk.fault = ({ kind }) => (needsHandle.has(kind) && directory.openFileCount >= 3 ? 'EMFILE' : null);
     const names = ['u', 'v', 'w', 'x', 'y', 'z'];
@@ -400,7 +400,7 @@ describe('running out of file handles', () => {
         const appended = each.appendAsLeader(batchOf(['x'.repeat(100)]), { leaderEpoch: offset, origin: 'client' });
         expect(appended).toMatchObject({ kind: 'appended', firstOffset: offset });
         await allSettled();
-        expect(held).toEqual([]);
+        expect(paused).toEqual([]);
       }
     }
     expect(await readValues(log)).toHaveLength(4);

@@ -78,16 +78,16 @@ describe('while the disk has a backlog', () => {
     const disk = new SlowDisk();
     // Five of these megabytes are for the broker's own files.
     disk.volumeSize = () => ({ totalBytes: 1e9, usableBytes: 6e6, freeBytes: 6e6 });
-    const held: unknown[] = [];
+    const paused: unknown[] = [];
     const { directory } = await openLog(
       disk,
       {},
-      { hasDiskBacklog: () => true, onWritesPaused: (log) => held.push(log) },
+      { hasDiskBacklog: () => true, onWritesPaused: (log) => paused.push(log) },
     );
     disk.holdWrites();
     for (const log of manyLogs(directory, 60)) log.appendAsLeader(batchOf(['x'.repeat(100_000)]), client);
     await setImmediate();
-    expect(held).toHaveLength(51);
+    expect(paused).toHaveLength(51);
   });
 
   test('a shutdown completes although a write in flight finds the disk full', async () => {
