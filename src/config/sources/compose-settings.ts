@@ -9,6 +9,7 @@
 
 import { checkDirectories, type IsFormatted, warnOfDataLeftBehind } from '../checks/directory-settings.ts';
 import { addConfluentLocalDefaults } from '../containers/confluent-local.ts';
+import type { ImageContext } from '../containers/image-context.ts';
 import { applyImageSecurity, checkPlaintextAllowed } from '../containers/image-security.ts';
 import { readImageVariables, type StartTopic } from '../containers/image-variables.ts';
 import { correctListenerSpelling } from '../containers/listener-spelling.ts';
@@ -109,17 +110,25 @@ export interface ComposedSettings {
   readonly origins: Origins | null;
 }
 
+/** What the steps after the choice of the profile share. They modify `given` and `findings` in place. */
+interface Composition {
+  readonly sources: NodeConfigSources;
+  readonly variables: GivenSettings;
+  readonly given: GivenSettings;
+  readonly isKraft: boolean;
+  readonly findings: ConfigFindings;
+}
+
 export function composeSettings(sources: NodeConfigSources): ComposedSettings {
-  const { file = null, environment = {}, clusterSize = 1, isFormatted, membership = null } = sources;
+  const { file = null, environment = {}, clusterSize = 1, membership = null } = sources;
   const variables = givenInEnvironment(environment);
-  const given: GivenSettings = new Map([...(file === null ? [] : givenInFile(file)), ...variables]);
-  for (const [name, text] of sources.flags ?? []) given.set(name, { text, source: 'flag', typed: name, place: null });
-  for (const [name, text] of sources.overrides ?? [])
-    given.set(name, { text, source: 'override', typed: name, place: null });
+  const given = mergeSources(sources, variables);
   refuseUnrelatedFile(given);
+
   const findings = new ConfigFindings(given);
   warnOfOverriddenVariables(environment, variables, findings);
   if ([...variables.keys()].some((name) => name.startsWith('listener.name.'))) correctListenerSpelling(given, findings);
+
   const dataDir = given.get('log.dirs');
   if (dataDir?.source === 'flag' && /,|\$\{/.test(dataDir.text) && sources.isDataDirOnePath?.(given, findings))
     given.set('log.dirs', { ...dataDir, isPath: true });
@@ -127,63 +136,28 @@ export function composeSettings(sources: NodeConfigSources): ComposedSettings {
   const written = found === undefined ? [] : withOrigins(given, found);
   const resolved = resolveGiven(given, sources.providerAccess, findings);
 
-  // Only variables that name a broker setting affect the choice of profile. Variables such as KAFKA_HOME or
-  // KAFKA_BOOTSTRAP_SERVERS are meant for other programs.
-  const isDeployment = file !== null || [...variables.keys()].some(isKnown);
-  // A configuration for ZooKeeper mode may set process.roles to an empty value.
-  if (given.get('process.roles')?.text.trim() === '' && given.has('zookeeper.connect')) given.delete('process.roles');
-  if (given.has('zookeeper.connect')) dropEmptyListeners(given);
-  const isKraft = isDeployment && given.has('process.roles') && sources.clusterSize === undefined;
-  const profile: Profile = isKraft ? 'kafka' : 'developer';
+  dropEmptyZooKeeperSettings(given);
+  const profile = chooseProfile(sources, variables, given);
+  const composition = { sources, variables, given, isKraft: profile === 'kafka', findings };
 
   const image = readImageVariables(environment, findings);
-  let { topics } = image;
-  if (variables.size > 0) addConfluentLocalDefaults(given, { isKraft, findings });
-  if (!isKraft) {
-    refuseVariablesInFile(given, findings);
-    translateAddresses(given, findings);
-  }
-  const zooKeeperSettings = !isKraft && given.has('zookeeper.connect') ? new Map(given) : null;
-  const isAlone = !isKraft && clusterSize === 1 && membership === null;
-  if (dropZooKeeper(given, isAlone, findings) && isAlone) topics = fitToOneBroker(given, topics, findings);
-  const release = given.get('ottla.emulate.release')?.text;
-  const emulated = release === undefined ? null : (sources.settingsOfRelease?.(release) ?? null);
-  dropObsolete(given, findings, emulated);
-  if (isFormatted !== undefined) {
-    checkDirectories(given, isFormatted, findings);
-    if (!isKraft) warnOfDataLeftBehind(given, isFormatted, findings);
-    if (file !== null && typeof file !== 'string') checkEncoding(file, given, isFormatted, findings);
-  }
+  const { zooKeeperSettings, topics, emulated } = translateGiven(composition, image.topics);
+  checkStorage(composition);
 
-  const defaults = !isKraft
-    ? developerSettings(clusterSize)
-    : isBitnami(variables)
-      ? bitnamiSettings(given)
-      : new Map<string, string>();
-  if (!isKraft && sources.isStandalone) {
-    defaults.set('ottla.fast.rejoin.enable', 'true');
-    defaults.set('ottla.explain.log.enable', 'true');
-  }
-  applyShortcuts(defaults, given, findings, sources.shortcutsVariable);
+  const defaults = profileDefaults(composition);
   if (image.logLevel !== null) defaults.set('ottla.log.level', image.logLevel);
   const settings = withDefaults(defaults, new Map([...given].map(([name, { text }]) => [name, text])));
-  const { securityFlags, providerAccess: access } = sources;
+
+  const access = sources.providerAccess;
   const context = { given, settings, profile, findings, environment, access, isBitnami: isBitnami(variables) };
-  let chosen = applyListenerFlags(context, sources.listenerFlags ?? {});
-  applyImageSecurity(context);
-  if (securityFlags !== undefined) {
-    applySecurityFlags(context, securityFlags);
-    chosen &&= securedName(chosen, securityFlags);
-  }
-  checkPlaintextAllowed(context);
-  for (const [name, text] of membership?.settings ?? []) {
-    if (text === null) settings.delete(name);
-    else settings.set(name, text);
-  }
+  const chosen = applyListenersAndSecurity(context, sources);
+  if (membership !== null) applyMembership(settings, membership);
+
   const registryVariables = applyRegistryVariables(context);
   // Each member of a local cluster gets its own registry port, which is derived from the one that the user gave.
   const ownPort = sources.clusterSize === undefined ? undefined : sources.flags?.get(REGISTRY_PORT);
   if (ownPort !== undefined) settings.set(REGISTRY_PORT, ownPort);
+
   // A member of a local cluster serves clients on its first listener, which is what null selects.
   const clientListenerName = sources.clusterSize === undefined ? chosen : null;
   const hasHostFlag = (sources.listenerFlags?.host ?? null) !== null;
@@ -209,4 +183,97 @@ export function composeSettings(sources: NodeConfigSources): ComposedSettings {
     findings,
     ...resolved,
   };
+}
+
+function mergeSources({ file = null, flags, overrides }: NodeConfigSources, variables: GivenSettings): GivenSettings {
+  const given: GivenSettings = new Map([...(file === null ? [] : givenInFile(file)), ...variables]);
+  for (const [name, text] of flags ?? []) given.set(name, { text, source: 'flag', typed: name, place: null });
+  for (const [name, text] of overrides ?? []) given.set(name, { text, source: 'override', typed: name, place: null });
+  return given;
+}
+
+/** A configuration for ZooKeeper mode may have an empty process.roles, or empty entries in its lists of listeners. */
+function dropEmptyZooKeeperSettings(given: GivenSettings): void {
+  if (!given.has('zookeeper.connect')) return;
+  if (given.get('process.roles')?.text.trim() === '') given.delete('process.roles');
+  dropEmptyListeners(given);
+}
+
+function chooseProfile(
+  { file = null, clusterSize }: NodeConfigSources,
+  variables: GivenSettings,
+  given: GivenSettings,
+): Profile {
+  // Only variables that name a broker setting affect the choice of profile. Variables such as KAFKA_HOME or
+  // KAFKA_BOOTSTRAP_SERVERS are meant for other programs.
+  const isDeployment = file !== null || [...variables.keys()].some(isKnown);
+  return isDeployment && given.has('process.roles') && clusterSize === undefined ? 'kafka' : 'developer';
+}
+
+/** Adapts settings that were written for a container image, for ZooKeeper mode or for an older release. */
+function translateGiven(
+  { sources, variables, given, isKraft, findings }: Composition,
+  imageTopics: readonly StartTopic[],
+): Pick<ComposedSettings, 'zooKeeperSettings' | 'topics' | 'emulated'> {
+  if (variables.size > 0) addConfluentLocalDefaults(given, { isKraft, findings });
+  if (!isKraft) {
+    refuseVariablesInFile(given, findings);
+    translateAddresses(given, findings);
+  }
+
+  const { clusterSize = 1, membership = null } = sources;
+  const zooKeeperSettings = !isKraft && given.has('zookeeper.connect') ? new Map(given) : null;
+  const isAlone = !isKraft && clusterSize === 1 && membership === null;
+  let topics = imageTopics;
+  if (dropZooKeeper(given, isAlone, findings) && isAlone) topics = fitToOneBroker(given, topics, findings);
+
+  const release = given.get('ottla.emulate.release')?.text;
+  const emulated = release === undefined ? null : (sources.settingsOfRelease?.(release) ?? null);
+  dropObsolete(given, findings, emulated);
+  return { zooKeeperSettings, topics, emulated };
+}
+
+function checkStorage({ sources, given, isKraft, findings }: Composition): void {
+  const { file = null, isFormatted } = sources;
+  if (isFormatted === undefined) return;
+
+  checkDirectories(given, isFormatted, findings);
+  if (!isKraft) warnOfDataLeftBehind(given, isFormatted, findings);
+  if (file !== null && typeof file !== 'string') checkEncoding(file, given, isFormatted, findings);
+}
+
+function profileDefaults({ sources, variables, given, isKraft, findings }: Composition): Map<string, string> {
+  let defaults = new Map<string, string>();
+  if (!isKraft) defaults = developerSettings(sources.clusterSize ?? 1);
+  else if (isBitnami(variables)) defaults = bitnamiSettings(given);
+
+  if (!isKraft && sources.isStandalone) {
+    defaults.set('ottla.fast.rejoin.enable', 'true');
+    defaults.set('ottla.explain.log.enable', 'true');
+  }
+  applyShortcuts(defaults, given, findings, sources.shortcutsVariable);
+  return defaults;
+}
+
+/** Returns the name of the listener that clients on this machine should connect to, or null if there is none. */
+function applyListenersAndSecurity(
+  context: ImageContext,
+  { listenerFlags, securityFlags }: NodeConfigSources,
+): string | null {
+  let chosen = applyListenerFlags(context, listenerFlags ?? {});
+
+  applyImageSecurity(context);
+  if (securityFlags !== undefined) {
+    applySecurityFlags(context, securityFlags);
+    chosen &&= securedName(chosen, securityFlags);
+  }
+  checkPlaintextAllowed(context);
+  return chosen;
+}
+
+function applyMembership(settings: Map<string, string>, membership: Membership): void {
+  for (const [name, text] of membership.settings) {
+    if (text === null) settings.delete(name);
+    else settings.set(name, text);
+  }
 }
