@@ -23,6 +23,13 @@ interface ImportSources {
   readonly isExcluded?: (path: string) => boolean;
 }
 
+interface Import {
+  readonly name: string;
+  /** The name and its other spellings, each preceded by the schema type. */
+  readonly keys: readonly string[];
+  readonly isPath: boolean;
+}
+
 /** Returns `files`, followed by what they use. */
 export function withImports(files: readonly FileSchema[], sources: ImportSources = {}): FileSchema[] {
   const { roots = [], library = [], given = [], isExcluded } = sources;
@@ -30,31 +37,47 @@ export function withImports(files: readonly FileSchema[], sources: ImportSources
   const users = [...byPath.values(), ...given];
   const known = new Set(users.flatMap((each) => [`${each.type} ${each.subject}`, ...definedBy(each)]));
   const byName = definers(library);
+  const givenPaths = new Set(given.map(({ path }) => path && resolve(path)));
+
+  const isUsable = (path: string): boolean => isFile(path) && !isExcluded?.(path);
   const add = (found: FileSchema, followsFileUrls: boolean | undefined): void => {
     const file = followsFileUrls ? withFileUrls(found) : found;
     byPath.set(resolve(file.path), file);
     users.push(file);
   };
-  const isUsable = (path: string): boolean => isFile(path) && !isExcluded?.(path);
-  const givenPaths = new Set(given.map(({ path }) => path && resolve(path)));
+
+  const addFromRootsOrLibrary = ({ name, keys, isPath }: Import): void => {
+    const root = isPath ? roots.find((each) => isUsable(resolve(each, name))) : undefined;
+    const found = root ? [readNeeded(resolve(root, name), root)] : keys.flatMap((key) => byName.get(key) ?? []);
+    for (const file of found) if (!byPath.has(resolve(file.path))) add(file, true);
+    if (root) known.add(keys[0]!);
+  };
+
+  const addImport = (user: StartupSchema, used: Import): void => {
+    const { name, keys, isPath } = used;
+    const isKnown = keys.some((key) => known.has(key));
+    const near = isPath && [...importPaths(user, name), ...(isKnown ? [] : fileUrlPaths(user, name))].find(isUsable);
+    if (near && user.folder !== undefined) {
+      if (!byPath.has(near)) add(readNeeded(near, user.folder), user.followsFileUrls);
+    } else if (!isKnown && !(near && givenPaths.has(near))) addFromRootsOrLibrary(used);
+  };
+
+  // `users` grows during the loop, so the imports of an added file are followed too.
   for (const user of users) {
-    for (const [name, spellings] of outlineOf(user.type, user.schema).used) {
-      if (isBuiltIn(name) || user.references?.some((each) => each.name === name)) continue;
-      const keys = [name, ...spellings].map((each) => `${user.type} ${each}`);
-      const isKnown = keys.some((key) => known.has(key));
-      const isPath = user.type !== 'AVRO' && /\.(avsc|proto|json)$/i.test(name);
-      const near = isPath && [...importPaths(user, name), ...(isKnown ? [] : fileUrlPaths(user, name))].find(isUsable);
-      if (near && user.folder !== undefined) {
-        if (!byPath.has(near)) add(readNeeded(near, user.folder), user.followsFileUrls);
-      } else if (!isKnown && !(near && givenPaths.has(near))) {
-        const root = isPath ? roots.find((each) => isUsable(resolve(each, name))) : undefined;
-        const found = root ? [readNeeded(resolve(root, name), root)] : keys.flatMap((key) => byName.get(key) ?? []);
-        for (const file of found) if (!byPath.has(resolve(file.path))) add(file, true);
-        if (root) known.add(keys[0]!);
-      }
-    }
+    for (const used of importsOf(user)) addImport(user, used);
   }
   return [...byPath.values()];
+}
+
+/** Returns the names that a schema uses, except those that are built in or that its references supply. */
+function importsOf({ type, schema, references }: StartupSchema): Import[] {
+  return [...outlineOf(type, schema).used]
+    .filter(([name]) => !isBuiltIn(name) && !references?.some((each) => each.name === name))
+    .map(([name, spellings]) => ({
+      name,
+      keys: [name, ...spellings].map((each) => `${type} ${each}`),
+      isPath: type !== 'AVRO' && /\.(avsc|proto|json)$/i.test(name),
+    }));
 }
 
 function definedBy({ type, schema }: StartupSchema): string[] {
