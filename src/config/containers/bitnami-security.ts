@@ -39,6 +39,10 @@ function textOf(context: ImageContext, ...variables: string[]): string | undefin
   return undefined;
 }
 
+function settingOf({ settings }: ImageContext, name: string): string | undefined {
+  return settings.get(name)?.trim();
+}
+
 function setDefault(context: ImageContext, name: string, text: string | undefined, variable?: string): void {
   if (text === undefined || context.given.has(name)) return;
   if (variable === undefined) context.settings.set(name, text);
@@ -116,41 +120,70 @@ function applyTls(context: ImageContext, protocols: ReadonlyMap<string, string>)
 }
 
 function applySasl(context: ImageContext, protocols: ReadonlyMap<string, string>): void {
-  const { settings, findings } = context;
-  const setting = (name: string): string | undefined => settings.get(name)?.trim();
   setDefault(context, 'sasl.enabled.mechanisms', PASSWORD_MECHANISMS.join(','));
-  // If the image's JAAS file exists, it is used instead of the variables for users and passwords.
-  const imageFile = findFile(context, JAAS_FILE);
-  setDefault(context, JAAS_FILE_SETTING, imageFile);
-  // The image copies the mounted files into its own configuration folder, so KAFKA_OPTS often names the copy.
-  if (imageFile !== undefined && setting(JAAS_FILE_SETTING) === `${CONFIG_DIRECTORY}/${JAAS_FILE}`) {
-    settings.set(JAAS_FILE_SETTING, imageFile);
-  }
+  const hasImageFile = applyJaasFile(context);
   const clients = clientLogins(context);
-  // The image requires an inter-broker login only if the user has explicitly named an inter-broker listener.
-  const hasInterBrokerLogin =
-    context.given.has('inter.broker.listener.name') || nodeLogin(context, 'INTER_BROKER') !== undefined;
-  const interBroker = hasInterBrokerLogin
-    ? (setting('inter.broker.listener.name') ?? setting('security.inter.broker.protocol'))
-    : undefined;
+  const interBroker = listenerWithInterBrokerLogin(context);
+
   for (const [listener, protocol] of protocols) {
     if (!usesSasl(protocol)) continue;
-    const isController = controllerNamesOf(settings).includes(listener);
-    const role = isController ? 'CONTROLLER' : listener === interBroker?.toUpperCase() ? 'INTER_BROKER' : 'CLIENT';
-    const mechanismsName = `listener.name.${listener.toLowerCase()}.sasl.enabled.mechanisms`;
-    if (isController) setDefault(context, mechanismsName, setting('sasl.mechanism.controller.protocol'));
-    const own = role === 'CLIENT' ? undefined : nodeLogin(context, role);
-    const users = [...(isController ? [] : clients), ...(own === undefined ? [] : [own])];
-    const variable = role === 'CLIENT' ? 'KAFKA_CLIENT_PASSWORDS' : `KAFKA_${role}_PASSWORD`;
-    for (const mechanism of elementsOf(setting(mechanismsName) ?? setting('sasl.enabled.mechanisms') ?? '')) {
-      const name = loginModuleSetting(listener, mechanism);
-      if (!PASSWORD_MECHANISMS.includes(mechanism) || settings.has(name)) continue;
-      const isMissing = role === 'CLIENT' ? clients.length === 0 : own === undefined;
-      if (imageFile !== undefined || (isMissing && settings.has(JAAS_FILE_SETTING))) continue;
-      // A missing password is an error here, whereas older images fall back to a publicly known default password.
-      if (isMissing) findings.problem(`Listener ${listener} uses SASL, but ${variable} is not set.`, []);
-      settings.set(name, loginModuleText(mechanism, { own, users }));
-    }
+    const isController = controllerNamesOf(context.settings).includes(listener);
+    const role = isController ? 'CONTROLLER' : listener === interBroker ? 'INTER_BROKER' : 'CLIENT';
+    applyListenerLogins(context, listener, { role, clients, hasImageFile });
+  }
+}
+
+/** Returns whether the image's JAAS file exists. If so, it is used instead of the variables for users and passwords. */
+function applyJaasFile(context: ImageContext): boolean {
+  const imageFile = findFile(context, JAAS_FILE);
+  if (imageFile === undefined) return false;
+
+  setDefault(context, JAAS_FILE_SETTING, imageFile);
+  // The image copies the mounted files into its own configuration folder, so KAFKA_OPTS often names the copy.
+  if (settingOf(context, JAAS_FILE_SETTING) === `${CONFIG_DIRECTORY}/${JAAS_FILE}`) {
+    context.settings.set(JAAS_FILE_SETTING, imageFile);
+  }
+  return true;
+}
+
+function listenerWithInterBrokerLogin(context: ImageContext): string | undefined {
+  // The image requires an inter-broker login only if the user has explicitly named an inter-broker listener.
+  const hasLogin = context.given.has('inter.broker.listener.name') || nodeLogin(context, 'INTER_BROKER') !== undefined;
+  if (!hasLogin) return undefined;
+
+  const name = settingOf(context, 'inter.broker.listener.name') ?? settingOf(context, 'security.inter.broker.protocol');
+  return name?.toUpperCase();
+}
+
+interface ListenerLogins {
+  readonly role: 'CONTROLLER' | 'INTER_BROKER' | 'CLIENT';
+  readonly clients: readonly Login[];
+  readonly hasImageFile: boolean;
+}
+
+function applyListenerLogins(
+  context: ImageContext,
+  listener: string,
+  { role, clients, hasImageFile }: ListenerLogins,
+): void {
+  const { settings, findings } = context;
+  const isController = role === 'CONTROLLER';
+  const mechanismsName = `listener.name.${listener.toLowerCase()}.sasl.enabled.mechanisms`;
+  if (isController) setDefault(context, mechanismsName, settingOf(context, 'sasl.mechanism.controller.protocol'));
+
+  const own = role === 'CLIENT' ? undefined : nodeLogin(context, role);
+  const isMissing = role === 'CLIENT' ? clients.length === 0 : own === undefined;
+  if (hasImageFile || (isMissing && settings.has(JAAS_FILE_SETTING))) return;
+
+  const users = [...(isController ? [] : clients), ...(own === undefined ? [] : [own])];
+  const variable = role === 'CLIENT' ? 'KAFKA_CLIENT_PASSWORDS' : `KAFKA_${role}_PASSWORD`;
+  const mechanisms = settingOf(context, mechanismsName) ?? settingOf(context, 'sasl.enabled.mechanisms') ?? '';
+  for (const mechanism of elementsOf(mechanisms)) {
+    const name = loginModuleSetting(listener, mechanism);
+    if (!PASSWORD_MECHANISMS.includes(mechanism) || settings.has(name)) continue;
+    // A missing password is an error here, whereas older images fall back to a publicly known default password.
+    if (isMissing) findings.problem(`Listener ${listener} uses SASL, but ${variable} is not set.`, []);
+    settings.set(name, loginModuleText(mechanism, { own, users }));
   }
 }
 
