@@ -16,6 +16,12 @@ export interface ConfFiles {
   list(directory: string): readonly string[];
 }
 
+/** The section that a line is in, and the number of braces that are open there. */
+interface Position {
+  section: string;
+  depth: number;
+}
+
 const FILES_MAX = 100;
 const BYTES_MAX = 1024 * 1024;
 const UNITS_MS: Readonly<Record<string, number>> = { '': 1000, s: 1000, m: 60_000, h: 3_600_000 };
@@ -49,30 +55,41 @@ function libdefaultsOf(mainPath: string, files: ConfFiles): Map<string, string> 
       `${mainPath} and what it includes exceed ${FILES_MAX} files or 1 MiB. Check for a file that includes itself.`,
     );
   };
+
+  const readDirectory = (directory: string): void => {
+    count(0);
+    for (const name of files.list(directory).toSorted())
+      if (/^[\w-]+$|^[^.].*\.conf$/.test(name)) read(`${directory}/${name}`);
+  };
+
   const read = (path: string): void => {
     const bytes = files.read(path);
     count(bytes.length);
-    let [section, depth] = ['', 0];
+
+    const position: Position = { section: '', depth: 0 };
     for (const [, untrimmed] of numberedLines(decodeText(bytes).replaceAll('\x1a', ''))) {
       const line = untrimmed.trim();
       if (/^[#;]/.test(line)) continue;
       const [, directive, target = ''] = /^(include|includedir)\s+(\S.*)/.exec(line) ?? [];
       if (directive === 'include') read(target);
-      else if (directive === 'includedir') {
-        count(0);
-        for (const name of files.list(target).toSorted())
-          if (/^[\w-]+$|^[^.].*\.conf$/.test(name)) read(`${target}/${name}`);
-      } else if (line.startsWith('[')) [section, depth] = [line.toLowerCase().replace(/\s/g, ''), 0];
-      else if (line.endsWith('{')) depth++;
-      else if (line.startsWith('}')) depth = Math.max(0, depth - 1);
-      else if (section.startsWith('[libdefaults]') && depth === 0) {
-        const [, name, value = ''] = /^(\w+)\s*=\s*(.*)/.exec(line) ?? [];
-        if (name !== undefined && !values.has(name)) values.set(name, value.replace(/^(["'])(.*)\1$/, '$2'));
-      }
+      else if (directive === 'includedir') readDirectory(target);
+      else readLine(line, position, values);
     }
   };
+
   read(mainPath);
   return values;
+}
+
+/** Updates `position` at a section header or a brace, and adds a new top-level value of [libdefaults] to `values`. */
+function readLine(line: string, position: Position, values: Map<string, string>): void {
+  if (line.startsWith('[')) [position.section, position.depth] = [line.toLowerCase().replace(/\s/g, ''), 0];
+  else if (line.endsWith('{')) position.depth++;
+  else if (line.startsWith('}')) position.depth = Math.max(0, position.depth - 1);
+  else if (position.section.startsWith('[libdefaults]') && position.depth === 0) {
+    const [, name, value = ''] = /^(\w+)\s*=\s*(.*)/.exec(line) ?? [];
+    if (name !== undefined && !values.has(name)) values.set(name, value.replace(/^(["'])(.*)\1$/, '$2'));
+  }
 }
 
 /** Reads a list of names, aliases and families. A leading minus sign removes the types. */
