@@ -74,31 +74,53 @@ class ArrayScanner {
 
   /** Adds the elements that `chunk` completes to `elements`. Returns the problem that stopped the scan, or null. */
   scan(chunk: Buffer, elements: Buffer[]): string | null {
+    if (this.isClosed) return problemAfterArray(chunk);
+
     let start = 0;
     for (let at = 0; at < chunk.length; at++) {
       const byte = chunk[at]!;
-      if (this.isClosed) {
-        if (!isBlank(byte)) return 'There is text after the JSON array. Give one array, or one record per line.';
-      } else if (this.#isInString) {
-        this.#isInString = this.#isEscaped || byte !== QUOTE;
-        this.#isEscaped = !this.#isEscaped && byte === BACKSLASH;
-      } else if (byte === QUOTE) this.#isInString = true;
+      if (this.#isInString) this.#scanStringByte(byte);
+      else if (byte === QUOTE) this.#isInString = true;
       else if (byte === OPEN_ARRAY || byte === OPEN_OBJECT) {
         if (this.#depth++ === 0) start = at + 1;
       } else if (this.#depth === 1 && (byte === COMMA || byte === CLOSE_ARRAY)) {
-        const element = Buffer.concat([...this.#parts, chunk.subarray(start, at)]);
-        [this.#parts, this.#partBytes, start] = [[], 0, at + 1];
         this.isClosed = byte === CLOSE_ARRAY;
-        if (!element.every(isBlank)) elements.push(element);
-        else if (this.#count > 0 || !this.isClosed)
-          return `records[${this.#count}] is missing. Remove the extra comma.`;
-        this.#count++;
+        const problem = this.#endElement(chunk.subarray(start, at), elements);
+        start = at + 1;
+        if (problem !== null || this.isClosed) return problem ?? problemAfterArray(chunk.subarray(start));
       } else if (this.#depth > 1 && (byte === CLOSE_ARRAY || byte === CLOSE_OBJECT)) this.#depth--;
     }
-    if (this.#depth === 0 || this.isClosed) return null;
-    this.#parts.push(chunk.subarray(start));
-    this.#partBytes += chunk.length - start;
+
+    return this.#keepUnfinished(chunk.subarray(start));
+  }
+
+  #scanStringByte(byte: number): void {
+    this.#isInString = this.#isEscaped || byte !== QUOTE;
+    this.#isEscaped = !this.#isEscaped && byte === BACKSLASH;
+  }
+
+  /** Adds the element that ends with `lastPart` to `elements`. Returns a problem, or null. */
+  #endElement(lastPart: Buffer, elements: Buffer[]): string | null {
+    const element = Buffer.concat([...this.#parts, lastPart]);
+    [this.#parts, this.#partBytes] = [[], 0];
+
+    if (!element.every(isBlank)) elements.push(element);
+    else if (this.#count > 0 || !this.isClosed) return `records[${this.#count}] is missing. Remove the extra comma.`;
+    this.#count++;
+    return null;
+  }
+
+  /** Keeps the part of an element that a later chunk completes. Returns a problem, or null. */
+  #keepUnfinished(part: Buffer): string | null {
+    if (this.#depth === 0) return null;
+
+    this.#parts.push(part);
+    this.#partBytes += part.length;
     if (this.#partBytes <= PIECE_BYTES_MAX) return null;
     return `records[${this.#count}] is larger than the limit of ${PIECE_BYTES_MAX} bytes. Check its quotes and brackets.`;
   }
+}
+
+function problemAfterArray(rest: Buffer): string | null {
+  return rest.every(isBlank) ? null : 'There is text after the JSON array. Give one array, or one record per line.';
 }
