@@ -56,19 +56,9 @@ function Content({ stored, storedSize, decoded, columns, ...props }: ContentProp
   const [chosen, setChosen] = useState<Form | null>(null);
   const [steps, setSteps] = useState(1);
 
-  const source = chosen === null || chosen === 'Decoded' ? decoded : undefined;
-  const bytes = useMemo(() => (source ? new TextEncoder().encode(source.json) : stored), [source?.json, stored]);
-  const size = source ? bytes.length : storedSize;
-  const isPrefix = source?.isPrefix ?? bytes.length < size;
-  const text = useMemo(() => textOf(bytes, { isPrefix }), [bytes, isPrefix]);
-  const mayBeJson = text !== null && !isPrefix && (source !== undefined || (!decoded && TREE_START.test(text)));
-  const hasTree = useMemo(() => mayBeJson && size <= JSON_BYTES_MAX && isJson(text), [text, mayBeJson]);
-
-  const structured: Form[] = decoded ? ['Decoded'] : hasTree ? ['JSON'] : [];
-  const forms: Form[] = [...structured, 'Text', 'Hex'];
-  const plain = text === null || looksBinary(text) ? 'Hex' : 'Text';
-  const form = chosen !== null && forms.includes(chosen) ? chosen : (structured[0] ?? plain);
-
+  const reading = useReading({ stored, storedSize, decoded }, chosen);
+  const { source, bytes, size, isPrefix, text, hasTree } = reading;
+  const { forms, form, extension } = formsOf(reading, decoded, chosen);
   const isTree = form === 'JSON' || (form === 'Decoded' && hasTree);
   const shown = isTree ? bytes : bytes.subarray(0, steps * STEP_BYTES[form]);
   const formatted = chosen === null && binary?.format !== undefined ? formatBinary(stored, binary.format) : null;
@@ -94,20 +84,11 @@ function Content({ stored, storedSize, decoded, columns, ...props }: ContentProp
             }}
           />
         )}
-        <span class="muted">
-          {formatBytes(storedSize)}
-          {text === null && formatted === null && ' · not valid UTF-8'}
-          {mayBeJson && size > JSON_BYTES_MAX && ' · too large for the JSON tree'}
-          {source?.isPrefix && ' · too large to load completely in decoded form'}
-        </span>
+        <SizeNote storedSize={storedSize} reading={reading} isFormatted={formatted !== null} />
         <span class="row end">
           {canCopy && <CopyButton text={() => formatted ?? (form === 'Hex' ? toHex(bytes) : text!)} />}
           {!isPrefix && (
-            <button
-              type="button"
-              class="link"
-              onClick={() => save(bytes, hasTree || source ? 'json' : plain === 'Text' && !decoded ? 'txt' : 'bin')}
-            >
+            <button type="button" class="link" onClick={() => save(bytes, extension)}>
               Save
             </button>
           )}
@@ -132,6 +113,58 @@ function Content({ stored, storedSize, decoded, columns, ...props }: ContentProp
         </p>
       )}
     </div>
+  );
+}
+
+/** The bytes that the view shows, which are either the decoded text or the stored bytes. */
+interface Reading {
+  /** The decoded text, unless the stored bytes are shown. */
+  readonly source: DecodedText | undefined;
+  readonly bytes: Uint8Array;
+  readonly size: number;
+  readonly isPrefix: boolean;
+  /** This is null if the bytes are not valid UTF-8. */
+  readonly text: string | null;
+  readonly mayBeJson: boolean;
+  readonly hasTree: boolean;
+}
+
+function useReading({ stored, storedSize, decoded }: ContentProps, chosen: Form | null): Reading {
+  const source = chosen === null || chosen === 'Decoded' ? decoded : undefined;
+  const bytes = useMemo(() => (source ? new TextEncoder().encode(source.json) : stored), [source?.json, stored]);
+  const size = source ? bytes.length : storedSize;
+  const isPrefix = source?.isPrefix ?? bytes.length < size;
+
+  const text = useMemo(() => textOf(bytes, { isPrefix }), [bytes, isPrefix]);
+  const mayBeJson = text !== null && !isPrefix && (source !== undefined || (!decoded && TREE_START.test(text)));
+  const hasTree = useMemo(() => mayBeJson && size <= JSON_BYTES_MAX && isJson(text), [text, mayBeJson]);
+  return { source, bytes, size, isPrefix, text, mayBeJson, hasTree };
+}
+
+/** Returns the forms that are offered, the one that is shown, and the extension of a saved file. */
+function formsOf(
+  { source, text, hasTree }: Reading,
+  decoded: DecodedText | undefined,
+  chosen: Form | null,
+): { forms: Form[]; form: Form; extension: string } {
+  const structured: Form[] = decoded ? ['Decoded'] : hasTree ? ['JSON'] : [];
+  const forms: Form[] = [...structured, 'Text', 'Hex'];
+  const plain = text === null || looksBinary(text) ? 'Hex' : 'Text';
+  const form = chosen !== null && forms.includes(chosen) ? chosen : (structured[0] ?? plain);
+
+  const plainExtension = plain === 'Text' && !decoded ? 'txt' : 'bin';
+  return { forms, form, extension: hasTree || source ? 'json' : plainExtension };
+}
+
+function SizeNote(props: { storedSize: number; reading: Reading; isFormatted: boolean }): JSX.Element {
+  const { source, size, text, mayBeJson } = props.reading;
+  return (
+    <span class="muted">
+      {formatBytes(props.storedSize)}
+      {text === null && !props.isFormatted && ' · not valid UTF-8'}
+      {mayBeJson && size > JSON_BYTES_MAX && ' · too large for the JSON tree'}
+      {source?.isPrefix && ' · too large to load completely in decoded form'}
+    </span>
   );
 }
 
