@@ -17,10 +17,7 @@ import type { EmulatedSettings } from './emulated-settings.ts';
 import { ProvidedValues } from './providers/provided-values.ts';
 
 type NumberName =
-  | BrokerConfigNameOf<'INT'>
-  | BrokerConfigNameOf<'SHORT'>
-  | BrokerConfigNameOf<'LONG'>
-  | BrokerConfigNameOf<'DOUBLE'>;
+  BrokerConfigNameOf<'INT'> | BrokerConfigNameOf<'SHORT'> | BrokerConfigNameOf<'LONG'> | BrokerConfigNameOf<'DOUBLE'>;
 type TextName = BrokerConfigNameOf<'STRING'> | BrokerConfigNameOf<'CLASS'> | BrokerConfigNameOf<'PASSWORD'>;
 
 const requiredNames = (Object.keys(brokerConfigs) as BrokerConfigName[]).filter((name) => brokerConfigs[name].required);

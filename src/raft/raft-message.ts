@@ -62,11 +62,7 @@ export interface FetchSnapshotRequest extends FromReplica {
 }
 
 export type RaftRequest =
-  | VoteRequest
-  | BeginQuorumEpochRequest
-  | EndQuorumEpochRequest
-  | FetchRequest
-  | FetchSnapshotRequest;
+  VoteRequest | BeginQuorumEpochRequest | EndQuorumEpochRequest | FetchRequest | FetchSnapshotRequest;
 
 interface FromNode {
   readonly error: ErrorName;

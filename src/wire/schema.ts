@@ -140,13 +140,7 @@ export function field(type: Type, versions: string, options: FieldOptions = noOp
 const noOptions: FieldOptions = {};
 
 export type MessageKind =
-  | 'header'
-  | 'request'
-  | 'response'
-  | 'data'
-  | 'metadata'
-  | 'coordinator-key'
-  | 'coordinator-value';
+  'header' | 'request' | 'response' | 'data' | 'metadata' | 'coordinator-key' | 'coordinator-value';
 
 export interface MessageSchema<F extends Fields = Fields> {
   readonly name: string;

@@ -210,8 +210,7 @@ class FuzzRun implements FuzzResult {
 }
 
 type Outcome =
-  | { readonly kind: 'answer'; readonly frame: Buffer }
-  | { readonly kind: 'closed' | 'unanswered' | 'silence' };
+  { readonly kind: 'answer'; readonly frame: Buffer } | { readonly kind: 'closed' | 'unanswered' | 'silence' };
 
 /** Sends one request at a time, followed by a small probe whose response shows that the first request will get none. */
 class FuzzConnection {

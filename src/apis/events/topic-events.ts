@@ -124,8 +124,7 @@ export function metadataObserver(
  * topic that the configuration lists for creation at startup.
  */
 export type CreationOrigin =
-  | { readonly cause: 'request' | 'implicit'; readonly client: Client }
-  | { readonly cause: 'broker' };
+  { readonly cause: 'request' | 'implicit'; readonly client: Client } | { readonly cause: 'broker' };
 
 export function reportCreation(
   services: TopicEventServices,

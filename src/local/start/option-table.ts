@@ -24,15 +24,7 @@ export const PLAIN_TYPES = {
 const CALLBACK_TYPES = ['authorizer', 'policies', 'logger'] as const;
 
 export type DataType =
-  | keyof typeof PLAIN_TYPES
-  | 'paths'
-  | 'texts'
-  | 'settings'
-  | 'topics'
-  | 'schemas'
-  | 'snapshot'
-  | 'users'
-  | 'acls';
+  keyof typeof PLAIN_TYPES | 'paths' | 'texts' | 'settings' | 'topics' | 'schemas' | 'snapshot' | 'users' | 'acls';
 type FlagType = 'endpoint' | 'logLevel' | 'chaos' | 'schemaFiles' | 'seeds' | 'partitioner';
 export type OptionName = Exclude<keyof GivenOptions, 'propertiesFile' | 'foundProjects'>;
 

@@ -79,8 +79,7 @@ export interface CleanedGroup {
 }
 
 export type CompactionStep =
-  | { readonly kind: 'io'; readonly bytes: number }
-  | { readonly kind: 'cleaned'; readonly group: CleanedGroup };
+  { readonly kind: 'io'; readonly bytes: number } | { readonly kind: 'cleaned'; readonly group: CleanedGroup };
 
 export interface CompactionResult {
   /** The first dirty offset for the next compaction. */

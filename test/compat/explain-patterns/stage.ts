@@ -17,13 +17,7 @@ import type { Library } from '../check-libraries/variants.ts';
 import { go, java, script } from '../remedies/commands.ts';
 
 export type Program =
-  | 'kafkajs'
-  | 'confluent-kafka'
-  | 'kafka-python'
-  | 'sarama'
-  | 'java'
-  | 'console consumer'
-  | `${Library} service`;
+  'kafkajs' | 'confluent-kafka' | 'kafka-python' | 'sarama' | 'java' | 'console consumer' | `${Library} service`;
 export type Stage = Awaited<ReturnType<typeof openStage>>;
 
 const CONFIG = {

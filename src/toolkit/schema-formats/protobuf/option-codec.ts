@@ -20,15 +20,7 @@ import {
 
 /** The start of the name of an options message, such as FieldOptions. */
 export type OptionTarget =
-  | 'File'
-  | 'Message'
-  | 'Field'
-  | 'Oneof'
-  | 'Enum'
-  | 'EnumValue'
-  | 'Service'
-  | 'Method'
-  | 'ExtensionRange';
+  'File' | 'Message' | 'Field' | 'Oneof' | 'Enum' | 'EnumValue' | 'Service' | 'Method' | 'ExtensionRange';
 
 export class OptionCodec {
   readonly #catalog: Catalog;
