@@ -11,9 +11,11 @@
  * follower that becomes the leader must not report a lower high watermark than before. The log alone does not reveal
  * the high watermark, unless the partition has no other replicas.
  */
+
 import { AssertionError, assert } from '../base/assert.ts';
 import type { BufferPool } from '../base/buffer-pool.ts';
 import type { Clock, Timer, TimerHandle } from '../base/clock.ts';
+import { evictOldest } from '../base/evict-oldest.ts';
 import type { BrokerEpoch, Offset } from '../base/flavor.ts';
 import type { Logger } from '../base/logger.ts';
 import { runTimeSliced, runToCompletion, type SliceBudget, type Steps } from '../base/steps.ts';
@@ -604,7 +606,7 @@ export class HostedPartitions implements PartitionLookup {
     const endOffset = Math.max(log.logEndOffset, offsets.get(topic) ?? 0);
     offsets.delete(topic);
     if (endOffset > 0) offsets.set(topic, endOffset);
-    if (offsets.size > DELETED_TOPICS_MAX) offsets.delete(offsets.keys().next().value!);
+    evictOldest(offsets, DELETED_TOPICS_MAX);
   }
 
   #deletePartition(partition: Partition, error: ErrorName): void {

@@ -1,5 +1,7 @@
 /** Remembers the names of the topics that were deleted in the last half minute. */
+
 import type { Clock } from '../base/clock.ts';
+import { evictOldest } from '../base/evict-oldest.ts';
 
 const RETENTION_MS = 30_000;
 const NAMES_MAX = 10_000;
@@ -17,7 +19,7 @@ export class RecentDeletions {
     const deletions = this.#deletedAtMs;
     deletions.delete(topic);
     deletions.set(topic, this.#clock.monotonicMs());
-    if (deletions.size > NAMES_MAX) deletions.delete(deletions.keys().next().value!);
+    evictOldest(deletions, NAMES_MAX);
   }
 
   has(topic: string): boolean {

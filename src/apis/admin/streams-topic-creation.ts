@@ -7,6 +7,7 @@
 import type { Clock } from '../../base/clock.ts';
 import { type EventSink, fieldText } from '../../base/event-log.ts';
 import { groupName, text, topicName, unchecked } from '../../base/event-text.ts';
+import { evictOldest } from '../../base/evict-oldest.ts';
 import { abbreviatedList } from '../../base/phrases.ts';
 import type { InternalTopic } from '../../coordinator/group/streams/topology/topology.ts';
 import { STREAMS_STATUS, type StreamsStatus } from '../../coordinator/group/streams/topology/topology-status.ts';
@@ -117,7 +118,7 @@ export class StreamsTopicCreation {
     const reason = fieldText(message || error);
     const retryAtMs = this.#options.clock.monotonicMs() + 2 * missing.heartbeatIntervalMs;
     this.#failures.set(topic, { reason, retryAtMs });
-    if (this.#failures.size > FAILURES_MAX) this.#failures.delete(this.#failures.keys().next().value!);
+    evictOldest(this.#failures, FAILURES_MAX);
     this.#report({ group: missing.groupId, topic, error, reason });
   }
 

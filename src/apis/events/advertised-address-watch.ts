@@ -6,8 +6,10 @@
  * The rules prefer a missed report to a false one. A tool, a health check or an idle client does not ask often enough,
  * an admin client does not allow topics to be created, and a host is never reported once one of its clients has arrived.
  */
+
 import type { Clock } from '../../base/clock.ts';
 import type { EventSink } from '../../base/event-log.ts';
+import { evictOldest } from '../../base/evict-oldest.ts';
 import { formatEndpoint, isLoopback } from '../../config/listeners.ts';
 import type { ConnectionContext } from '../../wire/connection-context.ts';
 import { findCoordinatorRequest, findCoordinatorResponse } from '../../wire/schema/find-coordinator.ts';
@@ -124,7 +126,7 @@ export class AdvertisedAddressWatch {
     let suspect = this.#suspects.get(key);
     if (suspect === undefined || nowMs - suspect.sinceMs > windowMs) {
       this.#suspects.delete(key);
-      if (this.#suspects.size >= SUSPECTS_MAX) this.#suspects.delete(this.#suspects.keys().next().value!);
+      evictOldest(this.#suspects, SUSPECTS_MAX - 1);
       suspect = { host, clientId, sinceMs: nowMs, lastMs: Number.NEGATIVE_INFINITY, count: 0 };
       this.#suspects.set(key, suspect);
     }

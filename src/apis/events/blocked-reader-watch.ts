@@ -2,9 +2,11 @@
  * Reports a read_committed consumer that waits behind the open transaction of a producer that has disconnected. A long
  * transaction of a connected producer is not a problem. The partition's leader sees both clients, so it needs no other broker.
  */
+
 import type { Clock } from '../../base/clock.ts';
 import { type EventSink, fieldText } from '../../base/event-log.ts';
 import { partitionName, text, transactionName } from '../../base/event-text.ts';
+import { evictOldest } from '../../base/evict-oldest.ts';
 import type { Offset } from '../../base/flavor.ts';
 import type { FetchResult } from '../../replication/fetch-records.ts';
 import type { HostedPartitions } from '../../replication/hosted-partitions.ts';
@@ -86,5 +88,5 @@ export class BlockedReaderWatch {
 
 function setBounded<Key, Value>(map: Map<Key, Value>, key: Key, value: Value): void {
   map.set(key, value);
-  if (map.size > ENTRIES_MAX) map.delete(map.keys().next().value!);
+  evictOldest(map, ENTRIES_MAX);
 }

@@ -2,8 +2,10 @@
  * Notes the topics that a group's consumer asked for in vain. librdkafka leaves a missing topic out of the subscription
  * in its JoinGroup request, so only its Metadata request shows that it wants the topic.
  */
+
 import { omitsMissingTopics } from '../../base/client-traits.ts';
 import { fieldText } from '../../base/event-log.ts';
+import { evictOldest } from '../../base/evict-oldest.ts';
 import type { ConnectionFate } from '../../wire/connection-context.ts';
 import { errorCode } from '../../wire/errors.ts';
 import { findCoordinatorRequest, findCoordinatorResponse } from '../../wire/schema/find-coordinator.ts';
@@ -51,7 +53,7 @@ export class MissedTopics {
         if (earlier?.fate === fate) for (const name of found) earlier.missing.delete(name);
         if (found.length === 0 || missing.size === 0) return;
         this.#byGroup.set(groupId, { fate, clientId: fieldText(clientId ?? ''), found, missing });
-        if (this.#byGroup.size > GROUPS_MAX) this.#byGroup.delete(this.#byGroup.keys().next().value!);
+        evictOldest(this.#byGroup, GROUPS_MAX);
       }),
     ];
   }

@@ -2,9 +2,11 @@
  * Reports a consumer that keeps fetching with a topic id or a leader epoch that this broker does not know. Both errors
  * are routine for a moment, but a client that never adopts the new value reads nothing, often without any message.
  */
+
 import type { Clock } from '../../base/clock.ts';
 import type { EventSink } from '../../base/event-log.ts';
 import { partitionName, plain, text } from '../../base/event-text.ts';
+import { evictOldest } from '../../base/evict-oldest.ts';
 import type { FetchPartition } from '../../replication/fetch-records.ts';
 import { type Client, rejectionEvent } from './response-observer.ts';
 
@@ -35,7 +37,7 @@ export class StaleFetchWatch {
     const suspect = this.#suspects.get(key);
     if (suspect === undefined || nowMs - suspect.lastMs > PAUSE_MAX_MS) {
       this.#suspects.set(key, { sinceMs: nowMs, lastMs: nowMs });
-      if (this.#suspects.size > SUSPECTS_MAX) this.#suspects.delete(this.#suspects.keys().next().value!);
+      evictOldest(this.#suspects, SUSPECTS_MAX);
       return;
     }
     suspect.lastMs = nowMs;

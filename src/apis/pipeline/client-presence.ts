@@ -2,7 +2,9 @@
  * Notes the connections on which each group member and each transactional producer has sent requests. A client ID cannot
  * identify them, because most libraries give all their clients the same one by default.
  */
+
 import { fieldText } from '../../base/event-log.ts';
+import { evictOldest } from '../../base/evict-oldest.ts';
 import type { ConnectionContext, ConnectionFate } from '../../wire/connection-context.ts';
 import { errorName } from '../../wire/errors.ts';
 import { heartbeatRequest } from '../../wire/schema/heartbeat.ts';
@@ -141,7 +143,7 @@ export class ClientPresence {
     const isNewcomer = memberId === '' || !this.#uses.has(memberKey(groupId, memberId));
     const newcomerMs = isNewcomer ? joinedMs : this.joinsOf(groupId).newcomerMs;
     this.#joins.set(memberKey(groupId, ''), { joinedMs, newcomerMs });
-    if (this.#joins.size > KEYS_MAX) this.#joins.delete(this.#joins.keys().next().value!);
+    evictOldest(this.#joins, KEYS_MAX);
   }
 
   #noteMember(groupId: string, memberId: string, context: RequestContext, isJoin: boolean): void {
@@ -184,7 +186,7 @@ export class ClientPresence {
       rebalanceNotices: 0,
     };
     this.#uses.set(key, [...open, added]);
-    if (this.#uses.size > KEYS_MAX) this.#uses.delete(this.#uses.keys().next().value!);
+    evictOldest(this.#uses, KEYS_MAX);
     return true;
   }
 }

@@ -2,9 +2,11 @@
  * Reports the joins and disconnects of group members to `ottla.fast.rejoin.enable`, and notices its mistakes. It is
  * separate from the removal, so that a broker whose members all leave properly does not load the control API.
  */
+
 import type { Clock, Timer, TimerHandle } from '../../base/clock.ts';
 import type { EventSink } from '../../base/event-log.ts';
 import { groupName, plain, text } from '../../base/event-text.ts';
+import { evictOldest } from '../../base/evict-oldest.ts';
 import type { ConnectionContext } from '../../wire/connection-context.ts';
 import { type Client, clientFields } from '../events/response-observer.ts';
 import { type MemberObserver, memberKey } from './client-presence.ts';
@@ -24,7 +26,7 @@ export class Removals {
   add(key: string, client: string): void {
     this.members.set(key, { client, hasReturned: false });
     for (const keys of [this.members, this.exempt]) {
-      if (keys.size > REMEMBERED_MAX) keys.delete(keys.keys().next().value!);
+      evictOldest(keys, REMEMBERED_MAX);
     }
   }
 }

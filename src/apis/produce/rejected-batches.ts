@@ -13,6 +13,7 @@
  * This module must not reject any other batch, because an extra error can make kafkajs lose records. See
  * `rewindsWholeRequest`.
  */
+import { evictOldest } from '../../base/evict-oldest.ts';
 import type { AppendEntry } from '../../replication/append-records.ts';
 import type { ConnectionContext } from '../../wire/connection-context.ts';
 import type { ErrorName } from '../../wire/errors.ts';
@@ -54,7 +55,7 @@ export class RejectedBatches {
     const nextSequences = this.#nextSequences.get(connection) ?? new Map<string, number>();
     this.#nextSequences.set(connection, nextSequences);
     nextSequences.set(key, batch.incrementSequence(batch.lastSequence(entry.records!, 0), 1));
-    if (nextSequences.size > PARTITIONS_PER_CONNECTION_MAX) nextSequences.delete(nextSequences.keys().next().value!);
+    evictOldest(nextSequences, PARTITIONS_PER_CONNECTION_MAX);
   }
 
   /** Returns the entries, and marks as rejected each entry that would overtake a rejected batch. */

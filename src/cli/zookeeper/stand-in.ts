@@ -3,7 +3,9 @@
  * to one new broker at a time, so that only one of them founds the cluster. It remembers in memory which cluster met
  * there, and stores nothing.
  */
+
 import type { Server, Socket } from 'node:net';
+import { evictOldest } from '../../base/evict-oldest.ts';
 import type { Logger } from '../../base/logger.ts';
 import { printable } from '../../base/printable.ts';
 import { nextIteration, systemRandom, systemTimer } from '../../base/system.ts';
@@ -102,7 +104,7 @@ export class StandIn {
     const memory = remember(this.#clusters.get(chroot), brokers.map(runningBroker));
     this.#clusters.delete(chroot);
     if (memory !== undefined) this.#clusters.set(chroot, memory);
-    if (this.#clusters.size > CLIENTS_MAX) this.#clusters.delete(this.#clusters.keys().next().value!);
+    evictOldest(this.#clusters, CLIENTS_MAX);
   }
 
   #requestsAt(chroot: string): Request[] {

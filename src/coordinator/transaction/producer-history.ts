@@ -2,6 +2,7 @@
  * Explains why a producer's id or epoch is no longer current, for events. The transaction log does not store why an
  * epoch ended, so the coordinator remembers that for its most recent producers. No decision depends on this memory.
  */
+import { evictOldest } from '../../base/evict-oldest.ts';
 import { bumpsEpoch } from '../../wire/records/control-batch.ts';
 import type { TransactionMetadata } from './transaction-metadata.ts';
 
@@ -75,6 +76,6 @@ export class ProducerHistory {
     const earlier = this.#endings.get(producerId);
     this.#endings.delete(producerId);
     this.#endings.set(producerId, { ...earlier, ...endings });
-    if (this.#endings.size > PRODUCERS_MAX) this.#endings.delete(this.#endings.keys().next().value!);
+    evictOldest(this.#endings, PRODUCERS_MAX);
   }
 }

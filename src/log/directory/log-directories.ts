@@ -13,6 +13,7 @@
  */
 
 import { assert } from '../../base/assert.ts';
+import { evictOldest } from '../../base/evict-oldest.ts';
 import type { Offset } from '../../base/flavor.ts';
 import type { Steps } from '../../base/steps.ts';
 import type { TopicPartition } from '../../base/topic-partition.ts';
@@ -391,9 +392,8 @@ export class LogDirectories {
 
   /** Stores the preferred directory for a log that has not been created yet. */
   prefer(topic: string, partition: number, path: string): void {
-    const [oldest] = this.#preferredPaths.keys();
     // Some of the requested logs are never created, so the map's size is limited to keep their entries from piling up.
-    if (oldest !== undefined && this.#preferredPaths.size >= PREFERENCES_MAX) this.#preferredPaths.delete(oldest);
+    evictOldest(this.#preferredPaths, PREFERENCES_MAX - 1);
     this.#preferredPaths.set(partitionDirectoryName(topic, partition), path);
   }
 

@@ -1,7 +1,9 @@
 /** Keeps one event for each old client, which lists all the old versions that the client has used. */
+
 import { type Client, clientFields, clientName } from '../../apis/events/response-observer.ts';
 import { type EventLog, TEXT_LENGTH_MAX } from '../../base/event-log.ts';
 import { plain, text } from '../../base/event-text.ts';
+import { evictOldest } from '../../base/evict-oldest.ts';
 import { OLD_CLIENTS_ENABLE } from './removed-versions.ts';
 
 /** Beyond this number, the client that was seen first is forgotten. */
@@ -29,8 +31,7 @@ export class OldClientEvents {
     const all = (known ?? new Set<string>()).add(version);
     this.#connections.add(client.connection);
     this.#versionsByClient.set(repeatKey, all);
-    if (this.#versionsByClient.size > CLIENTS_MAX)
-      this.#versionsByClient.delete(this.#versionsByClient.keys().next().value!);
+    evictOldest(this.#versionsByClient, CLIENTS_MAX);
     const versions = [...all].sort().join(', ');
     const isServed = this.#refusal === null;
     const predicate = isServed

@@ -2,8 +2,10 @@
  * librdkafka before 2.6.1 repeats its own nonce in front of the combined nonce of SCRAM's final message. Apache Kafka
  * accepted that until 4.0, so such a login is reported as that of an old client.
  */
+
 import { type EventLog, TEXT_LENGTH_MAX } from '../../base/event-log.ts';
 import { plain } from '../../base/event-text.ts';
+import { evictOldest } from '../../base/evict-oldest.ts';
 import { clientPhrase } from '../../base/phrases.ts';
 import { SaslError } from './sasl-error.ts';
 
@@ -36,7 +38,7 @@ export class RepeatedNonces {
     const repeatKey = JSON.stringify(['nonce', clientAddress, clientId?.slice(0, TEXT_LENGTH_MAX)]);
     const isLogged = this.#loggedClients.has(repeatKey);
     this.#loggedClients.add(repeatKey);
-    if (this.#loggedClients.size > CLIENTS_MAX) this.#loggedClients.delete(this.#loggedClients.keys().next().value!);
+    evictOldest(this.#loggedClients, CLIENTS_MAX);
 
     const refusal = remedy === null ? null : `${FAULT}; ${UPGRADE}, or ${remedy}`;
     const predicate =

@@ -8,7 +8,9 @@
  *    have changed or deleted the user, so a session that uses such a credential ends if the credential turns out to be
  *    missing from the metadata image.
  */
+
 import type { Clock } from '../../base/clock.ts';
+import { evictOldest } from '../../base/evict-oldest.ts';
 import type { Random } from '../../base/random.ts';
 import { METADATA_VERSION } from '../../metadata/features.ts';
 import { type MetadataImage, scramKey } from '../../metadata/metadata-image.ts';
@@ -91,7 +93,7 @@ export class ScramAccounts {
   #derive(key: string, password: string): Promise<ScramCredential> {
     const known = this.#derived.get(key);
     if (known?.password === password) return known.credential;
-    if (this.#derived.size >= DERIVED_CREDENTIALS_MAX) this.#derived.delete(this.#derived.keys().next().value!);
+    evictOldest(this.#derived, DERIVED_CREDENTIALS_MAX - 1);
     const parameters = { salt: newScramSalt(this.#sources.random), iterations: this.#mechanism.iterationsMin };
     const credential = deriveScramKeys(this.#mechanism, password, parameters).then(({ storedKey, serverKey }) => ({
       ...parameters,

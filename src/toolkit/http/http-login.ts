@@ -7,6 +7,7 @@
  */
 
 import { pause } from '../../base/abortable-waits.ts';
+import { evictOldest } from '../../base/evict-oldest.ts';
 import type { Random } from '../../base/random.ts';
 import type { Identity, ServerMechanism } from '../../security/sasl/mechanism.ts';
 import { TokenError, type TokenValidator } from '../../security/sasl/oauthbearer-server.ts';
@@ -126,9 +127,7 @@ export class HttpLogin {
       if (checkPassword === undefined) continue;
       try {
         const identity = await checkPassword({ userName, password });
-        if (this.#remembered.size >= REMEMBERED_LOGINS_MAX) {
-          this.#remembered.delete(this.#remembered.keys().next().value!);
-        }
+        evictOldest(this.#remembered, REMEMBERED_LOGINS_MAX - 1);
         this.#remembered.set(key, { identity, mechanisms });
         this.#listener.counters.successfulAuthentications++;
         return identity;

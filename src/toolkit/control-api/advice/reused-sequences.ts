@@ -2,9 +2,11 @@
  * Finds batches that were acknowledged as duplicates of different records. Like Apache Kafka, the broker recognizes a
  * duplicate by its sequence numbers alone. Comparing the records takes time, so it happens only during chaos.
  */
+
 import type { RequestContext } from '../../../apis/handler.ts';
 import { isIdempotentBatch } from '../../../apis/produce/whole-request-rewind.ts';
 import { SAMPLE_BYTES_MAX } from '../../../apis/shared/client-habits.ts';
+import { evictOldest } from '../../../base/evict-oldest.ts';
 import * as header from '../../../wire/records/record-batch.ts';
 import { RecordCursor } from '../../../wire/records/record-cursor.ts';
 import { RecordError } from '../../../wire/records/record-error.ts';
@@ -58,7 +60,7 @@ export class ReusedSequences {
     const original = this.#checksums.get(key);
     if (original !== undefined) return original !== checksum;
     this.#checksums.set(key, checksum);
-    if (this.#checksums.size > BATCHES_MAX) this.#checksums.delete(this.#checksums.keys().next().value!);
+    evictOldest(this.#checksums, BATCHES_MAX);
     return false;
   }
 }

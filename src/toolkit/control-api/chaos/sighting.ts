@@ -1,4 +1,5 @@
 /** What a broker tells the director about a request, and whether that request is within a run's scope. */
+import { evictOldest } from '../../../base/evict-oldest.ts';
 import type { ChaosReport } from '../../public/chaos.ts';
 import type { Subject } from '../faults/request-subjects.ts';
 
@@ -26,7 +27,7 @@ const NAMES_MAX = 1000;
 export function remember<Value>(map: Map<string, Value>, key: string, value: Value): void {
   map.delete(key);
   map.set(key, value);
-  if (map.size > NAMES_MAX) map.delete(map.keys().next().value!);
+  evictOldest(map, NAMES_MAX);
 }
 
 /** A Produce request names no group, and a heartbeat names no topic. The client's earlier requests decide about those. */

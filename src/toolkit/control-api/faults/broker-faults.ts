@@ -5,6 +5,7 @@
  * `verifyFaults` still finds it.
  */
 
+import { evictOldest } from '../../../base/evict-oldest.ts';
 import type { RegistryResponse } from '../../client/schemas/registry-transport.ts';
 import { TestkitError } from '../../public/errors.ts';
 import type { NodeOperation, TestkitNode } from '../link/cluster-links.ts';
@@ -66,7 +67,7 @@ class BrokerFaults implements FaultSource {
       fault.remove();
       this.#installed.delete(fault.id);
       this.#removed.set(fault.id, fault);
-      if (this.#removed.size > REMOVED_FAULTS_MAX) this.#removed.delete(this.#removed.keys().next().value!);
+      evictOldest(this.#removed, REMOVED_FAULTS_MAX);
     }
     this.#changed(faults);
   }
