@@ -17,7 +17,10 @@ export function folderFiles(root: string, isRecursive: boolean, isExcluded?: (pa
   let entries = 0;
   const visit = (folder: string): string[] => {
     // A symbolic link may lead back to a parent.
-    if (visited.size === visited.add(realpathSync(folder)).size) return [];
+    const realPath = realpathSync(folder);
+    if (visited.has(realPath)) return [];
+    visited.add(realPath);
+
     const names = readdirSync(folder).filter((name) => !name.startsWith('.') && name !== 'node_modules');
     entries += names.length;
     if (entries > ENTRIES_MAX) throw new Error(`it has more than ${ENTRIES_MAX} entries, so choose a subfolder`);

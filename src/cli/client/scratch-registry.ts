@@ -33,7 +33,10 @@ export async function scratchRegistry(
   const [from, to] = [new RegistryApi(source), new RegistryApi(session)];
   const copied = new Set<string>();
   const copy = async (subject: string, version: number): Promise<void> => {
-    if (copied.size === copied.add(`${version} ${subject}`).size) return;
+    const key = `${version} ${subject}`;
+    if (copied.has(key)) return;
+    copied.add(key);
+
     const { id, type, schema, references } = await subjectVersion(from, subject, version);
     for (const each of references) await copy(inContextOf(subject, each.subject), each.version);
     const send = (method: 'PUT' | 'POST', url: string, body: object) =>

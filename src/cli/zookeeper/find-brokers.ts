@@ -65,10 +65,9 @@ export async function findBrokers(connect: string, options: FindOptions): Promis
         if (isReachable) return listeners.map(formatEndpoint).join(',');
       }
 
-      if (
-        systemClock.monotonicMs() - startMs >=
-        Math.max(waitMs, brokers.length + newBrokers && STARTING_BROKER_WAIT_MS)
-      ) {
+      const hasBrokers = brokers.length + newBrokers > 0;
+      const limitMs = hasBrokers ? Math.max(waitMs, STARTING_BROKER_WAIT_MS) : waitMs;
+      if (systemClock.monotonicMs() - startMs >= limitMs) {
         throw failure(
           brokers.length === 0
             ? `No broker is running at ${connect}, and Ottla's stand-in for ZooKeeper stores nothing by itself.`

@@ -130,9 +130,11 @@ function bufLayout(bufFile: string, folder: string, files: FileSchema[]): Layout
 function named(files: FileSchema[], given: readonly StartupSchema[]): FileSchema[] {
   const subjects = new Set(files.map(({ subject }) => subject));
   const imports = linkSchemas(files.filter(({ type }) => type === 'PROTOBUF')).flatMap(({ links }) => [...links]);
-  const aliases = imports.flatMap(([subject, file]) =>
-    subjects.size === subjects.add(subject).size ? [] : { ...file, subject },
-  );
+  const aliases = imports.flatMap(([subject, file]) => {
+    if (subjects.has(subject)) return [];
+    subjects.add(subject);
+    return { ...file, subject };
+  });
   const replaced = new Set(given.map(({ subject }) => subject));
   const owners = new Map(files.toReversed().map((file) => [file.subject, file]));
   return [...files, ...aliases].flatMap((file) => {
