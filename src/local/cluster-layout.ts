@@ -334,8 +334,8 @@ export class ClusterDirectory {
   lockLoss(): ClusterError | null {
     if (this.#lock.state?.() !== 'taken') return null;
     return new ClusterError(
-      `Another process has taken or overwritten ${this.#path}/${LOCK_FILE}, so this cluster can no longer use the ` +
-        'directory. Start the cluster again when no other one uses it, or choose another directory.',
+      `The cluster cannot recover. Another process has taken or overwritten ${this.#path}/${LOCK_FILE}. ` +
+        'Start the cluster again when no other one uses the directory, or choose another directory.',
       { code: 'OTTLA_DIRECTORY_LOCKED' },
     );
   }
