@@ -68,7 +68,7 @@ export const START_OPTIONS: Readonly<Record<OptionName, StartOption>> = {
     type: 'host',
     flag: ['--host <address>', 'address to listen on'],
     startHelpSuffix: ' (default 127.0.0.1 and ::1)',
-    description: 'The address to listen on. Defaults to `127.0.0.1`.',
+    description: 'The address to listen on. Defaults to `127.0.0.1`, and for `ottla start` to `::1` as well.',
   },
   advertise: {
     type: 'endpoint',
