@@ -23,6 +23,8 @@ export type RefusedStart = Pick<FrontEnd, 'syntax'> &
 export const PROCESS_LIMIT_ADVICE =
   'Free some memory, or raise the limit on processes with "ulimit -u", or "--pids-limit" in Docker.';
 const SOCKET_CALL = /^(listen|bind|connect|accept|address|getaddrinfo)/;
+/** Node's permission model names no system call, and a replaced resolver may not either. */
+const CODES_WITHOUT_CALL = ['ERR_ACCESS_DENIED', 'ENOTFOUND'];
 const UNADVISED_CODES = ['OTTLA_START_FAILED', 'OTTLA_PORT_IN_USE'];
 const DIRECTORY_SETTINGS = ['log.dirs', 'log.dir', 'metadata.log.dir'];
 const PERMISSION_FLAGS: Readonly<Record<string, string>> = {
@@ -36,7 +38,7 @@ const PERMISSION_FLAGS: Readonly<Record<string, string>> = {
 /** Returns the error or the cause with which the kernel or Node's permission model has refused a call. */
 export function refusalBehind(error: unknown): Refusal | null {
   if (!(error instanceof Error)) return null;
-  return 'syscall' in error || (error as Refusal).code === 'ERR_ACCESS_DENIED'
+  return 'syscall' in error || CODES_WITHOUT_CALL.includes((error as Refusal).code ?? '')
     ? (error as Refusal)
     : refusalBehind(error.cause);
 }
@@ -74,7 +76,7 @@ function wayOut(refusal: Refusal, start: RefusedStart, isOfNode: boolean): strin
   if (syscall === 'uv_interface_addresses')
     return `The system does not list its network interfaces. Listen on one address, such as 127.0.0.1, with ${nameOf('host', start)}.`;
   if (syscall.startsWith('spawn')) return spawnAdvice(refusal);
-  if (SOCKET_CALL.test(syscall)) return socketAdvice(refusal, start);
+  if (SOCKET_CALL.test(syscall) || code === 'ENOTFOUND') return socketAdvice(refusal, start);
   if (syscall.startsWith('uv_'))
     return 'The system refused this call. Allow it in the sandbox, or start Ottla outside it.';
 
@@ -130,7 +132,7 @@ function permissionAdvice({ permission = '', resource }: Refusal, start: Refused
 
 function socketAdvice({ code, syscall }: Refusal, start: RefusedStart): string {
   if (code === 'EADDRINUSE') return 'To run beside that program, choose another port. Port 0 picks a free one.';
-  if (code === 'EADDRNOTAVAIL' || syscall === 'getaddrinfo') {
+  if (code === 'EADDRNOTAVAIL' || code === 'ENOTFOUND' || syscall === 'getaddrinfo') {
     const local = start.syntax === 'flags' ? '--host 127.0.0.1' : "host: '127.0.0.1'";
     return `A single node or a local cluster can also run with ${local}, if the loopback interface is up.`;
   }
