@@ -2,7 +2,7 @@
  * Words the one line that a report has for the groups whose consumers have all left. Many groups with one cause may be
  * tests that passed, or one bug that failed them all, so that cause is quoted once.
  */
-import { groupedBy } from '../../../base/grouped-by.ts';
+import { firstOfEach, groupedBy } from '../../../base/grouped-by.ts';
 import { abbreviatedList, quoted } from '../../../base/phrases.ts';
 import type { Finding, FindingCause } from '../../public/explain.ts';
 import { withoutCommand } from './finding-text.ts';
@@ -24,23 +24,25 @@ function hasStopped({ cause, offset }: Finding): boolean {
   return cause === 'no-members' && offset !== undefined;
 }
 
+function isCommon(finding: Finding): boolean {
+  return !isSpecific(finding) && !hasStopped(finding);
+}
+
 /** Returns the findings that the line describes, in lists of those that are alike. A list has one finding for each group. */
 export function kindsOf(findings: readonly Finding[]): Finding[][] {
   // A common note counts only for a group of which nothing else is known.
   const described = [...groupedBy(findings, ({ group }) => group).values()].flatMap((ofGroup) => {
-    const telling = ofGroup.filter((each) => isSpecific(each) || hasStopped(each) || each.problem);
+    const telling = ofGroup.filter((each) => !isCommon(each) || each.problem);
     return telling.length > 0 ? telling.toSorted((a, b) => Number(a.problem) - Number(b.problem)) : ofGroup[0]!;
   });
   const kinds = groupedBy(described, (each) => `${each.cause} ${each.problem} ${hasStopped(each)}`);
-  return [...kinds.values()].map((alike) =>
-    [...groupedBy(alike, ({ group }) => group).values()].map(([first]) => first!),
-  );
+  return [...kinds.values()].map((alike) => firstOfEach(alike, ({ group }) => group));
 }
 
 /** Returns the findings whose messages the line quotes. Those that few groups have probably belong to failed tests. */
 export function quotedOf(alike: readonly Finding[], groupCount: number): readonly Finding[] {
   if (alike.length <= RARE_FINDINGS_MAX && alike.length < groupCount / 2) return alike;
-  if (!isSpecific(alike[0]!) && !hasStopped(alike[0]!)) return [];
+  if (isCommon(alike[0]!)) return [];
 
   // The test that failed often needs another remedy than the others. Otherwise, the longest message has the most facts.
   const [rarest] = [...groupedBy(alike, remedyOf).values()].sort((a, b) => a.length - b.length);
@@ -49,9 +51,8 @@ export function quotedOf(alike: readonly Finding[], groupCount: number): readonl
 }
 
 export function endedGroupsLine(groupCount: number, kinds: readonly Finding[][]): string {
-  const isCommon = ([first]: readonly Finding[]): number => Number(!isSpecific(first!) && !hasStopped(first!));
   const sentences = kinds
-    .toSorted((a, b) => isCommon(a) - isCommon(b) || a.length - b.length)
+    .toSorted((a, b) => Number(isCommon(a[0]!)) - Number(isCommon(b[0]!)) || a.length - b.length)
     .flatMap((alike) => {
       const shown = quotedOf(alike, groupCount);
       const remedies = new Set(shown.filter(isSpecific).map(remedyOf));

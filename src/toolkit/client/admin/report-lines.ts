@@ -1,5 +1,5 @@
 /** Selects what the report of a failure shows. It leaves out repetition, but never a cause. */
-import { groupedBy } from '../../../base/grouped-by.ts';
+import { eachKeyFirst, firstOfEach } from '../../../base/grouped-by.ts';
 import { abbreviatedList, counted, quoted } from '../../../base/phrases.ts';
 import type { Wording } from '../../../base/suggestion.ts';
 import type { Explanation, Finding } from '../../public/explain.ts';
@@ -32,7 +32,7 @@ export function reportLinesOf(reported: Reported): Wording[] {
   const notes = oneForEachGroup(allNotes);
 
   const fits = notes.length + shared.length <= NOTE_LINES_MAX;
-  const shown = fits ? notes : eachCauseFirst(notes).slice(0, NOTE_LINES_MAX - shared.length - 1);
+  const shown = fits ? notes : eachKeyFirst(notes, ({ cause }) => cause).slice(0, NOTE_LINES_MAX - shared.length - 1);
   const omission = fits ? [] : [`This leaves out ${counted(allNotes.length - shown.length, 'note')}.`];
   const shortcut = emptyAutoCreatedTopics.length > 0 ? [shortcutLine(emptyAutoCreatedTopics)] : [];
   return [...[...findings.filter(isInjected), ...problems, ...shown].map(lineOf), ...shared, ...omission, ...shortcut];
@@ -71,21 +71,12 @@ function isInjected({ cause }: Finding): boolean {
 /** A specific note says more than any other of its group. */
 function oneForEachGroup(notes: readonly Finding[]): Finding[] {
   const sorted = notes.toSorted((a, b) => Number(isSpecific(b)) - Number(isSpecific(a)));
-  const firsts = new Set([...groupedBy(sorted, (note) => note.group ?? note).values()].map(([first]) => first!));
+  const firsts = new Set(firstOfEach(sorted, (note) => note.group ?? note));
   // A group's second note is the only mention of its cause, unless another group has that too.
   const causes = new Set([...firsts].map(({ cause }) => cause));
-  const missing = groupedBy(
-    sorted.filter((note) => isSpecific(note) && !causes.has(note.cause)),
-    ({ cause }) => cause,
-  );
-  for (const [first] of missing.values()) firsts.add(first!);
+  const missing = sorted.filter((note) => isSpecific(note) && !causes.has(note.cause));
+  for (const note of firstOfEach(missing, ({ cause }) => cause)) firsts.add(note);
   return sorted.filter((note) => firsts.has(note));
-}
-
-/** Moves each cause's first note to the front, so that the limit drops repeats before it drops a cause. */
-function eachCauseFirst(notes: readonly Finding[]): Finding[] {
-  const firsts = [...groupedBy(notes, ({ cause }) => cause).values()].map(([first]) => first!);
-  return [...new Set([...firsts, ...notes])];
 }
 
 function shortcutLine(topics: readonly string[]): string {

@@ -1,5 +1,6 @@
 /** Keeps a finding about one topic from hiding a fact about another. */
 
+import { eachKeyFirst } from '../../../base/grouped-by.ts';
 import type { Finding } from '../../public/explain.ts';
 import type { PartitionCase } from './group-case.ts';
 
@@ -11,9 +12,7 @@ export function untouchedBy(findings: readonly Finding[], partitions: readonly P
 
 /** Moves each topic's first item to the front, so that a limit drops repeats before it drops a topic. */
 export function eachTopicFirst<Item extends { readonly topic?: string | undefined }>(items: readonly Item[]): Item[] {
-  const firsts = new Map<string | undefined, Item>();
-  for (const item of items) if (!firsts.has(item.topic)) firsts.set(item.topic, item);
-  return [...new Set([...firsts.values(), ...items])];
+  return eachKeyFirst(items, ({ topic }) => topic);
 }
 
 /** Orders partitions for a list that names only the first few. */
