@@ -5,7 +5,7 @@ import { syncBuiltinESMExports } from 'node:module';
 import { isIP } from 'node:net';
 import os from 'node:os';
 import { join } from 'node:path';
-import { expect, onTestFinished, test, vi } from 'vitest';
+import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { Broker } from '../../../src/index.ts';
 import { sendOne } from '../../support/clients/secured-client.ts';
 import { ProcessCluster } from '../../support/clusters/process-cluster.ts';
@@ -16,12 +16,13 @@ import { temporaryFolder } from '../../support/processes.ts';
 const user = { username: 'alice', password: 'secret' };
 const topics = [{ name: 'orders', replicas: 3, configs: { 'min.insync.replicas': '3' } }];
 
-/** Gives the machine a name that does not resolve, and returns the function that reports it. */
-function nameMachine(name: string) {
+/** Gives the machine a name that resolves only if it has an address, and returns the function that reports it. */
+function nameMachine(name: string, address?: string) {
   const { lookup } = dns;
   const hostname = vi.spyOn(os, 'hostname').mockReturnValue(name);
   vi.spyOn(dns, 'lookup').mockImplementation((host, ...rest) => {
     if (host === 'localhost' || isIP(host) !== 0) return lookup(host, ...rest);
+    if (address !== undefined) return lookup(address, ...rest);
     process.nextTick(rest.at(-1), Object.assign(new Error(`getaddrinfo ENOTFOUND ${host}`), { code: 'ENOTFOUND' }));
   });
   syncBuiltinESMExports();
@@ -66,9 +67,7 @@ test.each([
   expect(await sendOne(bootstrap, security, 'orders')).toBe(0);
 });
 
-test('brokers that log in to the controllers pass ACLs for the host 127.0.0.1 without a login', async () => {
-  nameMachine('laptop');
-  const allowed = { principal: 'User:ANONYMOUS', operation: 'ALL', cluster: true, host: '127.0.0.1' };
+describe('brokers that log in only to the controllers', () => {
   const config = {
     ...ACL_SETTINGS,
     'allow.everyone.if.no.acl.found': 'true',
@@ -78,8 +77,35 @@ test('brokers that log in to the controllers pass ACLs for the host 127.0.0.1 wi
     'listener.name.controller.plain.sasl.jaas.config':
       'org.apache.kafka.common.security.plain.PlainLoginModule required username="node" password="x" user_node="x";',
   };
-  const { bootstrap } = await start({ config, acls: [allowed] });
-  expect(await sendOne(bootstrap, {}, 'orders')).toBe(0);
+  const aclFor = (host: string) => ({ principal: 'User:ANONYMOUS', operation: 'ALL', cluster: true, host });
+  const IPV6_LOOPBACK = '0:0:0:0:0:0:0:1';
+
+  test.each([[['127.0.0.1']], [['127.0.0.1', '192.0.2.1']]])('pass ACLs for the hosts %j', async (hosts) => {
+    nameMachine('laptop');
+    const { bootstrap } = await start({ config, acls: hosts.map(aclFor) });
+    expect(await sendOne(bootstrap, {}, 'orders')).toBe(0);
+  });
+
+  test.skipIf(!hasIpv6).each([
+    ["allow only the address of the machine's name", [aclFor(IPV6_LOOPBACK)]],
+    ['deny 127.0.0.1', [aclFor('*'), { ...aclFor('127.0.0.1'), operation: 'CLUSTER_ACTION', permission: 'DENY' }]],
+  ])('pass ACLs that %s', async (_case, acls) => {
+    nameMachine('laptop', '::1');
+    const { bootstrap } = await start({ host: '::', config, acls });
+    expect(await sendOne(bootstrap, {}, 'orders')).toBe(0);
+  });
+
+  test.skipIf(!hasIpv6)('leave 127.0.0.1 when a new ACL allows only another address', async () => {
+    nameMachine('laptop', '::1');
+    const { cluster, bootstrap } = await start({ host: '::', config });
+    expect(await sendOne(bootstrap, {}, 'orders')).toBe(0);
+
+    await cluster.addAcls([aclFor(IPV6_LOOPBACK)]);
+
+    // A fetch that was waiting before the ACL may still deliver the first record.
+    expect(await sendOne(bootstrap, {}, 'orders')).toBe(1);
+    expect(await sendOne(bootstrap, {}, 'orders')).toBe(2);
+  });
 });
 
 test('an authorizer function does not see the requests of the brokers', async () => {
