@@ -14,6 +14,7 @@ import { NodeFileSystem } from '../io/node-file-system.ts';
 import { providerAccess } from '../io/regular-file.ts';
 import { NO_LEADER } from '../metadata/metadata-image.ts';
 import type { FreePorts } from '../net/free-ports.ts';
+import type { SocketAddress } from '../net/node-socket.ts';
 import { LastingStates } from '../node/lasting-states.ts';
 import { onLoopback } from '../node/local-peers.ts';
 import { Node } from '../node/node.ts';
@@ -267,14 +268,19 @@ export class LocalCluster implements BrokerControl {
     this.#hasStarted = true;
   }
 
-  /** Connects to the first broker as the other brokers do. */
+  /** Connects to the first broker with the brokers' credentials, and verifies the name that they verify. */
   async #createTopics(): Promise<void> {
     const { host, topics } = this.#options;
     const first = this.#members.get(this.nodeIds[0]!)!;
     const isWildcard = isWildcardAddress(host);
     const address = { host: isWildcard ? this.#machineName : host, port: first.port };
+    // An ACL may require the source address, which is ::1 for the host `::`.
+    const locally = (secured: SocketAddress): SocketAddress => ({
+      ...onLoopback(secured),
+      ...(host === '::' && { host }),
+    });
     await createTopicsAt(address, topics, this.#configOf(first), {
-      openSocket: (secured, events) => this.#openSocket(isWildcard ? onLoopback(secured) : secured, events),
+      openSocket: (secured, events) => this.#openSocket(isWildcard ? locally(secured) : secured, events),
     });
   }
 

@@ -1,7 +1,7 @@
 /** An abstraction of an outgoing socket, so that a simulation can substitute its own network. */
 import { channel } from 'node:diagnostics_channel';
-import { connect, isIP, type Socket } from 'node:net';
-import { coalescedLookup as lookup } from './host-lookup.ts';
+import { connect, isIP, type LookupFunction, type Socket } from 'node:net';
+import { coalescedLookup } from './host-lookup.ts';
 import { type ClientTls, tlsErrorText, verificationOptions } from './tls-context.ts';
 import { explainRefusal } from './tls-refusals.ts';
 
@@ -35,6 +35,8 @@ export interface SocketAddress {
   readonly tls?: ClientTls | undefined;
   /** The host that TLS verifies in the certificate, if that is not `host`. */
   readonly verifiedHost?: string | undefined;
+  /** Replaces the system's resolver. */
+  readonly lookup?: LookupFunction;
 }
 
 export type NodeSocketFactory = (address: SocketAddress, events: SocketEvents) => NodeSocket;
@@ -44,7 +46,7 @@ export const TLS_SOCKET_CHANNEL = 'ottla.tls.socket';
 
 /** Opens a real TCP connection. */
 export const openNodeSocket: NodeSocketFactory = (address, events) => {
-  const { host, port, tls } = address;
+  const { host, port, tls, lookup = coalescedLookup } = address;
   const socket =
     tls === undefined ? connect({ host, port, lookup, noDelay: true, keepAlive: true }) : connectTls(address, tls);
   if (tls !== undefined) explainRefusal(socket, tls.context);
@@ -81,7 +83,8 @@ export const openNodeSocket: NodeSocketFactory = (address, events) => {
   };
 };
 
-function connectTls({ host, port, verifiedHost = host }: SocketAddress, tls: ClientTls): Socket {
+function connectTls(address: SocketAddress, tls: ClientTls): Socket {
+  const { host, port, verifiedHost = host, lookup = coalescedLookup } = address;
   // The server name extension must not hold an IP address (RFC 6066).
   const serverName = isIP(verifiedHost) === 0 ? { servername: verifiedHost } : {};
   return process

@@ -59,6 +59,7 @@ test.each([
   ['laptop', { host: hasIpv6 ? '::' : '0.0.0.0' }],
   ['laptop', { tls: true, config: { 'security.inter.broker.protocol': 'SSL' } }],
   ['laptop', { tls: true, users: [user] }],
+  ["Jane's laptop", { tls: true, users: [user], acl: true }],
   ["Jane's laptop", { tls: true }],
 ])('a cluster on the machine %j replicates with %j', async (name, options) => {
   nameMachine(name);
@@ -80,22 +81,32 @@ describe('brokers that log in only to the controllers', () => {
   const aclFor = (host: string) => ({ principal: 'User:ANONYMOUS', operation: 'ALL', cluster: true, host });
   const IPV6_LOOPBACK = '0:0:0:0:0:0:0:1';
 
-  test.each([[['127.0.0.1']], [['127.0.0.1', '192.0.2.1']]])('pass ACLs for the hosts %j', async (hosts) => {
-    nameMachine('laptop');
-    const { bootstrap } = await start({ config, acls: hosts.map(aclFor) });
+  test.each([
+    ['no address', undefined],
+    ['an address that the listener lacks', '::1'],
+  ])("pass ACLs for 127.0.0.1 if the machine's name has %s", async (_case, address) => {
+    nameMachine('laptop', address);
+    const { bootstrap } = await start({ config, acls: [aclFor('127.0.0.1')] });
     expect(await sendOne(bootstrap, {}, 'orders')).toBe(0);
   });
 
   test.skipIf(!hasIpv6).each([
     ["allow only the address of the machine's name", [aclFor(IPV6_LOOPBACK)]],
-    ['deny 127.0.0.1', [aclFor('*'), { ...aclFor('127.0.0.1'), operation: 'CLUSTER_ACTION', permission: 'DENY' }]],
+    ['deny IPv4', [aclFor('*'), { ...aclFor('0.0.0.0/0'), operation: 'CLUSTER_ACTION', permission: 'DENY' }]],
   ])('pass ACLs that %s', async (_case, acls) => {
     nameMachine('laptop', '::1');
     const { bootstrap } = await start({ host: '::', config, acls });
     expect(await sendOne(bootstrap, {}, 'orders')).toBe(0);
   });
 
-  test.skipIf(!hasIpv6)('leave 127.0.0.1 when a new ACL allows only another address', async () => {
+  test.skipIf(!hasIpv6)("create topics whose ACLs allow only the host's loopback address", async () => {
+    nameMachine('laptop', '::1');
+    const acls = [aclFor(IPV6_LOOPBACK), { ...aclFor(IPV6_LOOPBACK), topic: 'orders' }];
+    const { cluster } = await start({ host: '::', config, acls });
+    expect(await cluster.records('orders')).toEqual([]);
+  });
+
+  test.skipIf(!hasIpv6)("pass a new ACL that allows only the address of the machine's name", async () => {
     nameMachine('laptop', '::1');
     const { cluster, bootstrap } = await start({ host: '::', config });
     expect(await sendOne(bootstrap, {}, 'orders')).toBe(0);
