@@ -115,7 +115,9 @@ describe.skipIf(toolchain.kind === 'missing')(
       );
       writeFileSync(join(cwd, 'Main.java'), JAVA_PROGRAM);
       const classPath = jars.map((name) => `maven/${name}`).join(';');
-      expect(await run(`C:\\jdk\\Library\\lib\\jvm\\bin\\java -cp "${classPath}" Main.java`)).toMatch(/^1\r\n2\r\n/m);
+      // Wine lacks the call that reads a process's group affinity, and the JVM would warn of that between the lines.
+      const java = 'C:\\jdk\\Library\\lib\\jvm\\bin\\java -XX:-PrintWarnings';
+      expect(await run(`${java} -cp "${classPath}" Main.java`)).toMatch(/^1\r\n2\r\n/m);
       expect(readdirSync(join(cwd, 'data'))).toContain('.kafka_cleanshutdown');
     });
 
