@@ -1,6 +1,6 @@
 /** Runs each release's Python tests on the current package. A file that imports a private module, or runs elsewhere unchanged, is left out. */
 import { cpSync, mkdirSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { delimiter, join } from 'node:path';
 import { beforeAll, describe, expect, test } from 'vitest';
 import { releasesSince95cfd12 } from '../../release/fixture.ts';
 import { repositoryPath } from '../../support/processes.ts';
@@ -20,8 +20,8 @@ const publicTests = (root: string): { file: string; code: string }[] =>
     .map((name) => ({ file: `${TESTS}/${name}`, code: readFileSync(join(root, TESTS, name), 'utf8') }))
     .filter(({ code }) => !/^(from|import) ottla\._/m.test(code));
 
-/** Lays the package out as pip would, which is much quicker than building the wheel. */
-function installCurrentPackage(site: string): void {
+/** Lays the package and its command out as `pip install --user` would, which is much quicker than building the wheel. */
+function installCurrentPackage(site: string, scripts: string): void {
   rmSync(site, { recursive: true });
   cpSync(join(repositoryPath, 'packages/python/src'), site, {
     recursive: true,
@@ -31,6 +31,10 @@ function installCurrentPackage(site: string): void {
   mkdirSync(join(site, 'ottla-0.dist-info'));
   writeFileSync(join(site, 'ottla-0.dist-info/METADATA'), 'Name: ottla\nVersion: 0\n');
   writeFileSync(join(site, 'ottla-0.dist-info/entry_points.txt'), '[pytest11]\nottla = ottla.pytest_plugin\n');
+
+  mkdirSync(scripts, { recursive: true });
+  const command = `#!${toolsOf(python).python}\nfrom ottla.__main__ import main\nraise SystemExit(main())\n`;
+  writeFileSync(join(scripts, 'ottla'), command, { mode: 0o755 });
 }
 
 const seen = new Set(publicTests(repositoryPath).map(({ code }) => code));
@@ -38,12 +42,14 @@ const seen = new Set(publicTests(repositoryPath).map(({ code }) => code));
 for (const release of newestFirst.filter((name) => releasesSince95cfd12.includes(name))) {
   const root = await checkOut(release, 'packages/python');
   const site = join(root, 'packages/python/src');
+  const userBase = join(root, 'user');
+  const scripts = join(userBase, 'bin');
   const selected = publicTests(root);
   const files = selected.filter(({ code }) => !seen.has(code)).map(({ file }) => file);
   for (const { code } of selected) seen.add(code);
 
   describe.skipIf(python.kind === 'missing')(suiteTitle(release, python), { timeout: TIMEOUT_MS }, () => {
-    beforeAll(() => installCurrentPackage(site));
+    beforeAll(() => installCurrentPackage(site, scripts));
 
     test('has public tests, including every file with a listed difference', () => {
       expect(selected).not.toEqual([]);
@@ -55,7 +61,9 @@ for (const release of newestFirst.filter((name) => releasesSince95cfd12.includes
         const pytest = [toolsOf(python).python, '-m', 'pytest', '--junit-xml=report.xml', file];
         rmSync(join(root, 'report.xml'), { force: true });
         const { exitCode, stdout, stderr } = await runOnLoopback(pytest, root, {
+          PATH: `${scripts}${delimiter}${process.env['PATH']}`,
           PYTHONPATH: site,
+          PYTHONUSERBASE: userBase,
           OTTLA_NODE: process.execPath,
         });
         expect([0, 1], stdout + stderr).toContain(exitCode);
