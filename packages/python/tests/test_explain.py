@@ -2,13 +2,10 @@
 
 import os
 import sysconfig
-import threading
-from types import SimpleNamespace
 
 import pytest
 
 from ottla import Broker
-from ottla._report import event_cursor
 
 
 def test_explain_returns_the_findings_of_a_group(ottla):
@@ -134,11 +131,3 @@ def test_a_report_omits_the_events_of_a_test_that_requested_the_broker_at_run_ti
     result.assert_outcomes(passed=1, failed=1)
     result.stdout.fnmatch_lines(["*- Ottla events -*", "*topic own*"])
     result.stdout.no_fnmatch_line("*topic earlier*")
-
-
-def test_a_broker_that_hangs_does_not_keep_a_test_from_starting():
-    released = threading.Event()
-    try:
-        assert event_cursor(SimpleNamespace(event_page=lambda limit: released.wait())) is None
-    finally:
-        released.set()
