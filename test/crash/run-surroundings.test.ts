@@ -18,14 +18,19 @@ function project(files: Record<string, string> = {}) {
   return (...args: string[]) => run(node, [ottlaMainPath(), 'run', ...args], { cwd });
 }
 
-test.runIf(hasScript)("prints the console's address on a terminal, if there is a console", async () => {
-  const onTerminal = async (flags: string) => {
-    const command = `"${node}" "${ottlaMainPath()}" run --no-project ${flags} --env 'URL={httpUrl}' -- printenv URL`;
-    return (await run('script', ['-qec', command, '/dev/null'])).stdout;
-  };
-  expect(await onTerminal('')).toMatch(/^ottla: console at (http:\S+)\r\n\1\r\n/);
-  expect(await onTerminal('--override ottla.http.enable=false')).not.toContain('console');
-  expect((await project()('--', node, '-e', '')).stderr).not.toContain('console');
+test("--print-console prints the console's address, or says that there is none", async () => {
+  const printUrl = ['--env', 'URL={httpUrl}', '--', node, '-p', 'process.env.URL'];
+  const { stdout, stderr } = await project()('--print-console', ...printUrl);
+  expect(stdout).toMatch(/^http:\S+\n$/);
+  expect(stderr).toContain(`ottla: console at ${stdout}`);
+
+  const off = await project()('--print-console', '--override', 'ottla.http.enable=false', '--', node, '-e', '');
+  expect(off.stderr).toContain('this broker has no console');
+});
+
+test.runIf(hasScript)("without that flag, a terminal shows the command's output first", async () => {
+  const command = `"${node}" "${ottlaMainPath()}" run --no-project -- echo first`;
+  expect((await run('script', ['-qec', command, '/dev/null'])).stdout).toMatch(/^first\r\n/);
 });
 
 /** Like a browser, this opens a spare connection and, with TLS, first rejects the certificate. */

@@ -12,6 +12,7 @@ export interface RunArguments extends BrokerArguments {
   readonly kind: 'run';
   /** The program and its arguments. */
   readonly words: readonly string[];
+  readonly printsConsole: boolean;
 }
 
 const ONLY_FOR_START = ['--data-dir', '--no-format', '--detach', '--managed', '--options'];
@@ -22,7 +23,8 @@ export function addRunCommand(program: Command, start: Command, select: (command
     .command('run')
     .description('run a command with a temporary broker, and exit with its code')
     .usage('[options] -- <command...>')
-    .argument('[command...]', 'it gets the address in KAFKA_BOOTSTRAP_SERVERS and KAFKA_BROKERS');
+    .argument('[command...]', 'it gets the address in KAFKA_BOOTSTRAP_SERVERS and KAFKA_BROKERS')
+    .option('--print-console', "print the address of the broker's web console before the command starts");
   addBrokerOptions(run, start);
   // Flags after the program's name are its own, even if PowerShell or npx has removed the `--`.
   program.hook('preSubcommand', (_, chosen) => {
@@ -32,7 +34,7 @@ export function addRunCommand(program: Command, start: Command, select: (command
   });
   run.action((words: string[]) => {
     if (!words[0]) run.error('error: name the command to run, as in: ottla run -- npm test');
-    select({ kind: 'run', words, ...brokerArguments(run, start) });
+    select({ kind: 'run', words, printsConsole: run.opts().printConsole === true, ...brokerArguments(run, start) });
   });
 }
 

@@ -1,6 +1,5 @@
 /** Runs `ottla run`. Standard input and standard output belong to the user's command. */
 
-import { isatty } from 'node:tty';
 import { errorMessage, errorStack } from '../../base/error-text.ts';
 import { suggestionOf } from '../../base/event-text.ts';
 import { OttlaError } from '../../base/ottla-error.ts';
@@ -24,6 +23,7 @@ import { exitAfterSignal, exitCodeOfSignal } from './signal-exit.ts';
 import { printShortcutMode, startTemporaryBroker, type TemporaryBroker } from './temporary-broker.ts';
 
 const PROBLEMS_MAX = 20;
+const NO_CONSOLE = 'this broker has no console. Add --http, and do not set ottla.http.enable to false.';
 const UNUSED_ADVICE = `\
 If a tool drops KAFKA_* and OTTLA_* variables, pass them on: passThroughEnv in Turborepo, pass_env in tox.
   - If a tool replaces them from a .env file, as env-cmd does, put "ottla run" after that tool.
@@ -45,7 +45,7 @@ export async function runWithBroker(command: RunCommand): Promise<never> {
   });
   const { managed, backend, environment, httpUrl } = broker;
   printShortcutMode(managed);
-  if (httpUrl !== null && isatty(STDERR)) report(`console at ${httpUrl}`);
+  if (command.printsConsole) report(httpUrl === null ? NO_CONSOLE : `console at ${httpUrl}`);
 
   isRunning = true;
   const running = runInForeground(command.words, environment);

@@ -104,19 +104,6 @@ export const EDITS: Record<string, readonly (readonly [released: string, current
   'a24ffa45:test/integration/control-api/explain/later-successes.test.ts': [
     ['client.close();\n      await sleep(50);', 'await disconnect(client);'],
   ],
-  // On a terminal, "ottla run" now prints the address of its console.
-  ...Object.fromEntries(
-    ['1da28da8', '97fd4e46', 'a57bb463', 'a24ffa45', 'c369e6e0', '3a1a47ae', '1038990e'].flatMap((release) => [
-      [
-        `${release}:docs/start/project.md`,
-        [['ottla: using ottla.yaml\n', 'ottla: using ottla.yaml\nottla: console at …\n']],
-      ],
-      [
-        `${release}:docs/guides/schema-registry.md`,
-        [['-- npx ottla schemas\n', '-- npx ottla schemas\nottla: console at …\n']],
-      ],
-    ]),
-  ),
   // A suggested command now repeats OTTLA_BOOTSTRAP, which the test sets and the pages' readers do not.
   '1da28da8:test/compat/readme/reader.ts': [
     ['isShown(printed,', "isShown(printed.replaceAll(' -b ' + env.OTTLA_BOOTSTRAP, ''),"],
