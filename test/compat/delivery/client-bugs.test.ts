@@ -5,6 +5,7 @@ import kafkajs from 'kafkajs';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { startApacheCluster, startOttlaCluster } from '../../support/clusters/broker-cluster.ts';
 import { startApacheKafka, startOttla } from '../../support/clusters/brokers.ts';
+import { brokersAt } from '../../support/clusters/user-project.ts';
 import { runOrThrow } from '../../support/processes.ts';
 import { prepareJava, suiteTitle, toolsOf } from '../../support/toolchain.ts';
 import { until } from '../../support/until.ts';
@@ -45,21 +46,24 @@ describe.skipIf(python.kind === 'missing')(suiteTitle('librdkafka', python), () 
     await admin.createTopics({ topics, waitForLeaders: false });
     const service = startService(toolsOf(python), 'transactional', cluster.bootstrap);
     onTestFinished(() => service.stop('SIGKILL'));
-    const handleOrder = async () => {
+    const handleOrder = async (value: string) => {
       const [sent] = await until(() =>
-        producer.send({ topic: 'orders', messages: [{ value: '1' }] }).catch(() => undefined),
+        producer.send({ topic: 'orders', messages: [{ value }] }).catch(() => undefined),
       );
       await until(async () => {
         const [committed] = await admin.fetchOffsets({ groupId: 'billing', topics: ['orders'] }).catch(() => []);
         return Number(committed?.partitions[0]?.offset) > Number(sent!.baseOffset);
       });
     };
-    await handleOrder();
+    await handleOrder('1');
     expect(service.output()).not.toContain('ignored its timeout');
 
     const metadata = await admin.fetchTopicMetadata({ topics: ['__consumer_offsets'] });
     await cluster.stopNode(metadata.topics[0]!.partitions[0]!.leader);
-    await handleOrder();
+    // The hang needs a Metadata response without that broker, and the one that follows the disconnect may still list it.
+    // An invalid amount goes to a topic that is new to the service's producer, which therefore sends another request.
+    for (const port of cluster.runningPorts) await until(async () => (await brokersAt(port)).length === 2);
+    await handleOrder('invalid');
 
     expect(service.output()).toContain('ignored its timeout');
   });
