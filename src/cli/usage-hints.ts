@@ -7,7 +7,7 @@ import { printable } from '../base/printable.ts';
 import { flagWith, ottla, type Wording, wording } from '../base/suggestion.ts';
 import { CLIENT_COMMANDS, isClientCommand, spelled } from './client/command-names.ts';
 import { usageText } from './client/connection-flags.ts';
-import { clientFlagAdvice } from './client/flag-hints.ts';
+import { acceptedOptions, clientFlagAdvice } from './client/flag-hints.ts';
 import { hasSecrets, maskedArguments, maskedValue, SECRET_NAME } from './secret-arguments.ts';
 
 const BROKER_COMMANDS = ['start', 'status', 'stop', 'run', 'check', 'format'];
@@ -152,8 +152,18 @@ export function withAdvice(message: string, args: readonly string[], program: Co
   }
   const misplaced = unknownFlag !== undefined || isExcess ? commandAfterOptions(args) : undefined;
   if (misplaced !== undefined) meant = [spelled(misplaced), ' [options]'];
-  const lines = [first, ...(meant === undefined ? rest : [usageText(args, ['Did you mean: ', meant])])];
-  return `${lines.map(printable).join('\n')}\n`;
+
+  const needlessValue = needlessValueError(message, program);
+  const parserAdvice = needlessValue === undefined ? rest : [];
+  const advice = meant === undefined ? parserAdvice : [usageText(args, ['Did you mean: ', meant])];
+  return `${[needlessValue ?? first, ...advice].map(printable).join('\n')}\n`;
+}
+
+/** The parser calls `--tls=yes` an unknown option, and suggests `--tls`. */
+function needlessValueError(message: string, program: Command): string | undefined {
+  const option = acceptedOptions(program).find(({ long }) => message.startsWith(`error: unknown option '${long}=`));
+  if (option === undefined || option.required || option.optional) return undefined;
+  return `error: option '${option.long}' takes no value. Give it without "=", or leave it out.`;
 }
 
 /** Other tools accept the connection flags before the command. A topic or a folder may have a command's name. */

@@ -1,5 +1,5 @@
 /** Translates the flags of Kafka's scripts, kcat and rpk, which users type from habit, into those of the client commands. */
-import type { Command } from 'commander';
+import type { Command, Option } from 'commander';
 import type { Wording } from '../../base/suggestion.ts';
 import { type ClientCommandName, spelled } from './command-names.ts';
 
@@ -57,7 +57,7 @@ export const FOREIGN_CLIENT_FLAGS: readonly (readonly [commands: string, flags: 
 /** A row applies only if the subcommand that `program` is parsing has the row's flags. */
 export function clientFlagAdvice(program: Command, command: ClientCommandName, typed = ''): Wording | undefined {
   const flag = typed.startsWith('-X') ? '-X' : typed;
-  const accepted = acceptedFlags(program);
+  const accepted = acceptedOptions(program).map(({ long }) => long);
   const isAccepted = (meant: Wording): boolean =>
     typeof meant !== 'string' || (meant.match(/--[\w-]+/g) ?? []).every((each) => accepted.includes(each));
   return FOREIGN_CLIENT_FLAGS.find(
@@ -69,7 +69,7 @@ export function clientFlagAdvice(program: Command, command: ClientCommandName, t
 }
 
 /** Only the commands that the parser has entered have arguments. */
-function acceptedFlags(parent: Command): string[] {
+export function acceptedOptions(parent: Command): Option[] {
   const entered = parent.commands.find(({ args }) => args.length > 0);
-  return entered === undefined ? [] : [...entered.options.flatMap(({ long }) => long ?? []), ...acceptedFlags(entered)];
+  return entered === undefined ? [] : [...entered.options, ...acceptedOptions(entered)];
 }

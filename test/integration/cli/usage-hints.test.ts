@@ -94,6 +94,8 @@ test.each([
   ['num.partitions=3', 'ottla --override num.partitions=3'],
   ['./kafka-data', 'ottla --data-dir ./kafka-data'],
   ['--port 9000 stop', 'ottla stop [options]'],
+  ['--tls=true topics', 'ottla topics [options]'],
+  ['run --detach=true -- true', 'ottla start --detach'],
   ['--prot 9000', '--port'],
   ['-p 9000', '--port'],
   ['--stop', 'ottla stop'],
@@ -126,6 +128,28 @@ test.each([
 ])('%j is refused, and the message has %j', (line, advice) => {
   expect(parse(line)).toEqual({ command: { kind: 'exit', code: 2 }, output: expect.stringContaining(advice) });
 });
+
+test.each([
+  ['--ephemeral=hunter2', '--ephemeral'],
+  ['start --no-project=', '--no-project'],
+  ['run --tls=hunter2 -- true', '--tls'],
+  ['topics --json=hunter2', '--json'],
+  ['topics --tls=hunter2 create orders', '--tls'],
+  ['topics list --user alice:secret --tls=hunter2', '--tls'],
+  ['acls add --deny=hunter2 --principal bob', '--deny'],
+])('%j is refused, because %s takes no value', (line, flag) => {
+  expect(parse(line)).toEqual({
+    command: { kind: 'exit', code: 2 },
+    output: `error: option '${flag}' takes no value. Give it without "=", or leave it out.\n`,
+  });
+});
+
+test.each(['--tsl=yes', 'status --tls=yes', 'topics list --deny=yes', 'schemas delete orders --version=2'])(
+  '%j has an unknown option',
+  (line) => {
+    expect(parse(line).output).toContain('error: unknown option');
+  },
+);
 
 describe('an option that npm took for itself', () => {
   const npm = (event: string, script: string) => ({
