@@ -8,10 +8,12 @@ import { join } from 'node:path';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { Broker } from '../../../src/index.ts';
 import { sendOne } from '../../support/clients/secured-client.ts';
+import { ottlaMainPath } from '../../support/clusters/brokers.ts';
 import { ProcessCluster } from '../../support/clusters/process-cluster.ts';
 import { ACL_SETTINGS, newCertificates } from '../../support/clusters/secured.ts';
 import { hasIpv6 } from '../../support/ipv6.ts';
-import { temporaryFolder } from '../../support/processes.ts';
+import { run, temporaryFolder } from '../../support/processes.ts';
+import { until } from '../../support/until.ts';
 
 const user = { username: 'alice', password: 'secret' };
 const topics = [{ name: 'orders', replicas: 3, configs: { 'min.insync.replicas': '3' } }];
@@ -38,6 +40,22 @@ async function start(options: object) {
   onTestFinished(() => cluster.stop());
   const bootstrap = cluster.bootstrapServers.replaceAll(/0\.0\.0\.0|\[::\]/g, '127.0.0.1');
   return { cluster, bootstrap };
+}
+
+/** Each process sees another name for the machine, and none of the names resolves. */
+async function startProcesses(...flags: string[]) {
+  const folder = temporaryFolder('wildcard');
+  const preloads = ['changing-machine-name', 'no-name-lookups'].flatMap((name) => [
+    '--require',
+    join(import.meta.dirname, `../../support/clusters/${name}.cjs`),
+  ]);
+  const args = ['--host', '0.0.0.0', '--topic', 'orders:1:3', '--override', 'min.insync.replicas=3', ...flags];
+  const cluster = await ProcessCluster.startWith(preloads, folder.path, 3, ...args);
+  onTestFinished(async () => {
+    await cluster.stop();
+    folder.remove();
+  });
+  return cluster;
 }
 
 async function ownCertificate(hosts: string[]) {
@@ -117,6 +135,28 @@ describe('brokers that log in only to the controllers', () => {
     expect(await sendOne(bootstrap, {}, 'orders')).toBe(1);
     expect(await sendOne(bootstrap, {}, 'orders')).toBe(2);
   });
+
+  test('pass a stored ACL for 127.0.0.1 after SIGKILL and after a restart', async () => {
+    const cluster = await startProcesses(...Object.entries(config).flatMap((entry) => ['--override', entry.join('=')]));
+    const acls = (line: string) =>
+      run(process.execPath, [ottlaMainPath(), 'acls', ...line.split(' '), '--bootstrap', cluster.bootstrap]);
+    const added = await acls('add --principal User:ANONYMOUS --operation all --cluster --host 127.0.0.1');
+    expect(added).toMatchObject({ exitCode: 0 });
+    expect(await sendOne(cluster.bootstrap, {}, 'orders')).toBe(0);
+
+    const isReplicated = async () => (await cluster.partitionsOf(['orders']))[0]?.isrNodes.length === 3;
+    await cluster.kill(1, 2, 3);
+    await until(async () => cluster.allServe && (await isReplicated()));
+    expect(await sendOne(cluster.bootstrap, {}, 'orders')).toBe(1);
+
+    await cluster.stop();
+    await cluster.start();
+    await until(isReplicated);
+    expect(await sendOne(cluster.bootstrap, {}, 'orders')).toBe(2);
+
+    // Without the ACL, every address would pass.
+    expect((await acls('list')).stdout).toMatch(/User:ANONYMOUS.*127\.0\.0\.1/);
+  });
 });
 
 test('an authorizer function does not see the requests of the brokers', async () => {
@@ -146,17 +186,7 @@ test("the brokers verify the machine's name, and not the address that they dial"
 });
 
 test('the processes of a cluster with TLS replicate, although each sees another name', async () => {
-  const folder = temporaryFolder('wildcard');
-  const preloads = ['changing-machine-name', 'no-name-lookups'].flatMap((name) => [
-    '--require',
-    join(import.meta.dirname, `../../support/clusters/${name}.cjs`),
-  ]);
-  const args = ['--host', '0.0.0.0', '--tls', '--topic', 'orders:1:3', '--override', 'min.insync.replicas=3'];
-  const cluster = await ProcessCluster.startWith(preloads, folder.path, 3, ...args);
-  onTestFinished(async () => {
-    await cluster.stop();
-    folder.remove();
-  });
-  const ca = readFileSync(join(folder.path, 'ottla-ca.pem'), 'utf8');
+  const cluster = await startProcesses('--tls');
+  const ca = readFileSync(join(cluster.dataDir, 'ottla-ca.pem'), 'utf8');
   expect(await sendOne(cluster.bootstrap, { ca }, 'orders')).toBe(0);
 });
