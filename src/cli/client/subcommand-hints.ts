@@ -106,9 +106,10 @@ function firstNonFlag(command: Command, args: readonly string[]): string | undef
   for (let index = 0; index < args.length; index++) {
     const [name, value] = args[index]!.split('=');
     const option = options.find(({ long, short }) => name === long || name === short);
-    // The parser stops at `--json=1`, so the words after it only seem to be misplaced.
-    if (value !== undefined && option?.isBoolean() && command.options.includes(option)) return args[index];
     if (option === undefined) return args[index];
+    // The parser stops at `--json=1`, so the words after it only seem to be misplaced.
+    const hasNeedlessValue = value !== undefined && name === option.long && option.isBoolean();
+    if (hasNeedlessValue && command.options.includes(option)) return args[index];
     if (!option.isBoolean() && !option.negate && value === undefined) index++;
   }
   return undefined;

@@ -96,6 +96,7 @@ test.each([
   ['--port 9000 stop', 'ottla stop [options]'],
   ['--tls=true topics', 'ottla topics [options]'],
   ['run --detach=true -- true', 'ottla start --detach'],
+  ['events -f=true tail', 'ottla events --follow'],
   ['--prot 9000', '--port'],
   ['-p 9000', '--port'],
   ['--stop', 'ottla stop'],
