@@ -5,8 +5,8 @@
  *
  * Invariants:
  * - Requests are handled one at a time, except that consecutive Produce requests are pipelined. Each Produce request is
- *   dispatched, which appends its records, before the next frame is examined. The number and the total size of the
- *   pipelined requests are limited.
+ *   dispatched, which appends its records, before the next frame is examined. The number, the total size and the age of
+ *   the pipelined requests are limited.
  * - Backpressure: nothing is dispatched while the socket holds responses that the client has not read, and input beyond
  *   READ_AHEAD_BYTES stays in the kernel.
  * - Complete frames are handled even if the client closes its side right after sending them, as an acks=0 producer does
@@ -47,6 +47,11 @@ const SLICE_REQUESTS_MAX = 32;
 const SLICE_MS = 2;
 const PIPELINED_REQUESTS_MAX = 256;
 const PIPELINED_BYTES_MAX = 32 * 1024 * 1024;
+/**
+ * No request joins a pipeline whose oldest request has waited this long. If that request times out, librdkafka sends the
+ * later batches again in a new epoch, which would duplicate those that were appended. Apache Kafka would not have read them.
+ */
+const PIPELINE_AGE_MS_MAX = 250;
 const LOGIN_TIMEOUT_MS = 30_000;
 /**
  * How long the socket stays open after a last response, such as that to a failed login, so that the client can close
@@ -59,6 +64,8 @@ interface Pending {
   /** The request memory that is reserved until the handler completes. */
   readonly reservedBytes: number;
   readonly isProduce: boolean;
+  /** When the request was dispatched, on the monotonic clock. */
+  readonly sinceMs: number;
   readonly times: SocketTimes | null;
   /** Undefined until the handler completes. */
   reply: Reply | undefined;
@@ -427,7 +434,8 @@ export class Connection implements SlowReader {
       versionOf(frame) === this.#pipelinedVersion &&
       this.#pending[this.#pending.length - 1]!.isProduce &&
       this.#pending.length < PIPELINED_REQUESTS_MAX &&
-      this.#pendingBytes + frame.length <= PIPELINED_BYTES_MAX
+      this.#pendingBytes + frame.length <= PIPELINED_BYTES_MAX &&
+      this.#clock.monotonicMs() - this.#pending[0]!.sinceMs < PIPELINE_AGE_MS_MAX
     );
   }
 
@@ -453,7 +461,7 @@ export class Connection implements SlowReader {
     if (!(reply instanceof Promise)) {
       if (reservedBytes > 0) this.#memory.releaseRequest(reservedBytes);
       if (this.#pending.length === 0) this.#send(reply, times);
-      else this.#pending.push({ frameBytes: 0, reservedBytes: 0, isProduce: mayPipeline, times, reply });
+      else this.#pending.push({ frameBytes: 0, reservedBytes: 0, isProduce: mayPipeline, sinceMs: 0, times, reply });
       return;
     }
 
@@ -461,6 +469,7 @@ export class Connection implements SlowReader {
       frameBytes: frame.length,
       reservedBytes,
       isProduce: mayPipeline,
+      sinceMs: this.#clock.monotonicMs(),
       times,
       reply: undefined,
     };

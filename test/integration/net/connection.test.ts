@@ -92,6 +92,27 @@ describe('requests on one connection', () => {
     expect((await client.receive())!.toString()).toBe('d');
   });
 
+  it('do not join a pipeline whose oldest request has waited 250 ms', async () => {
+    const { dispatch, waiting } = slowDispatch();
+    const clock = new ManualTime();
+    const { port } = await startServer(dispatch, { clock });
+    const client = await RawClient.connect(port);
+    for (const [index, ms] of [249, 1].entries()) {
+      client.send(request(PRODUCE, 'ab'[index]));
+      await until(() => waiting.length === index + 1);
+      clock.advance(ms);
+    }
+    client.send(request(PRODUCE, 'c'));
+    await aWhile();
+    expect(waiting.length).toBe(2);
+
+    // The oldest request is now the second one.
+    waiting[0]!.answer();
+    await until(() => waiting.length === 3);
+    for (const each of waiting.slice(1)) each.answer();
+    for (const text of ['a', 'b', 'c']) expect((await client.receive())!.toString()).toBe(text);
+  });
+
   it('without a response do not block later responses', async () => {
     const { port } = await startServer((frame) => (textOf(frame) === 'silent' ? null : [framed(frame)]));
     const client = await RawClient.connect(port);
