@@ -77,7 +77,7 @@ const PARTS = {
   sockets: ['io/(lock|record)-socket'],
   disk: [
     'io/(file-lock|held-renames|link-ownership|linked-file|lock-holder|volume-size|deferred-free)',
-    'log/(truncation|saved-records|recovery/(leftovers|lost-segments|holes)|cleaner/(cleanable-part|retention)|segment/(batch-scanner|segment-deletion|renames)|directory/(lock-fence|log-folders|idle-syncs))',
+    'log/(truncation|saved-records|producers/retry-search|recovery/(leftovers|lost-segments|holes)|cleaner/(cleanable-part|retention)|segment/(batch-scanner|segment-deletion|renames)|directory/(lock-fence|log-folders|idle-syncs))',
     'metadata/image-records',
     'replication/damaged-replicas',
     'quorum/(stored-levels|damaged-directory|lost-voters)',

@@ -14,15 +14,15 @@
  * NOT_ENOUGH_REPLICAS_AFTER_APPEND, REQUEST_TIMED_OUT or KAFKA_STORAGE_ERROR.
  *
  * Batches are normally appended before `handle` returns, so a connection's requests can be pipelined.
- * The append is deferred for a batch that opens a transaction, a topic that is not known yet, a large batch, or a spent
- * time budget. Later requests on the connection then wait (produce-order.ts).
+ * The append is deferred for a batch that opens a transaction, a topic that is not known yet, a large batch, a retry
+ * that needs a search of the log, or a spent time budget. Later requests on the connection then wait (produce-order.ts).
  *
  * A request with acks=0 has no response, so an error is reported by closing the connection.
  */
 
 import { rewindsWholeRequest } from '../base/client-traits.ts';
 import { mayReportItem } from '../base/event-allowance.ts';
-import { type AppendEntry, type EntryResult, failedEntry, type LargeBatch } from '../replication/append-records.ts';
+import { type AppendEntry, type Deferral, type EntryResult, failedEntry } from '../replication/append-records.ts';
 import type { HostedPartitions } from '../replication/hosted-partitions.ts';
 import type { InputOf } from '../wire/codec.ts';
 import { type ErrorName, errorCode, errors, KafkaError } from '../wire/errors.ts';
@@ -139,7 +139,7 @@ function prepareAppends(
   const entries =
     context.injectedErrors === undefined ? admitted : withInjectedErrors(admitted, rejectedBatches, context);
 
-  const appendSome = (some: Iterable<AppendEntry>, onLargeBatch: (batch: LargeBatch) => void): Appended =>
+  const appendSome = (some: Iterable<AppendEntry>, onDeferred: (deferral: Deferral) => void): Appended =>
     services.partitions.append({
       acks: request.acks,
       produceVersion: context.apiVersion,
@@ -147,7 +147,7 @@ function prepareAppends(
       internalTopicsAllowed: context.clientId === adminClientId,
       nowMs: context.receivedAtMs,
       entries: some,
-      onLargeBatch,
+      onDeferred,
       onRejected: rewinds ? undefined : (entry, error) => rejectedBatches.rejected(connection, entry, error),
     });
   return new OrderedAppends(entries, appendSome, services.timeBudget, context.usage);

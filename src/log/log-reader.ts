@@ -108,7 +108,7 @@ export async function readSegment(
  * Whether a valid batch header starts at `position`. Corrupt data and old message formats are never served. A read
  * returns the valid batches before such data, and a read that starts at such data fails.
  */
-function isBatch(buffer: Buffer, position: number): boolean {
+export function isBatch(buffer: Buffer, position: number): boolean {
   return (
     batch.sizeInBytes(buffer, position) >= batch.RECORD_BATCH_OVERHEAD &&
     batch.magic(buffer, position) === batch.CURRENT_MAGIC
@@ -131,7 +131,7 @@ function ensureCleanEnd(files: OpenFiles, segment: LogSegment, position: number)
   }
 }
 
-function noBatch(segment: LogSegment, position: number): CorruptFileError {
+export function noBatch(segment: LogSegment, position: number): CorruptFileError {
   return new CorruptFileError(`no record batch at ${position} of ${segment.file.path}`);
 }
 

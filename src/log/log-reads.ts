@@ -14,6 +14,8 @@ import { RecordStream } from '../wire/records/record-stream.ts';
 import { findInBatch } from './log-reader.ts';
 import type { LogState } from './log-state.ts';
 import type { FailedRead, LogReadResult, ReadOptions, TimestampOffset } from './log-types.ts';
+import type { EarlierBatches } from './producers/earlier-batches.ts';
+import { RetrySearch } from './producers/retry-search.ts';
 import type { AbortedTransaction } from './segment/transaction-index.ts';
 import { CorruptFileError, isDiskError, isShortage, StorageError } from './storage-error.ts';
 
@@ -21,6 +23,7 @@ const EMPTY = Buffer.alloc(0);
 
 export class LogReads {
   readonly #log: LogState;
+  #retrySearch: RetrySearch | null = null;
 
   constructor(log: LogState) {
     this.#log = log;
@@ -130,6 +133,22 @@ export class LogReads {
       if (truncations !== log.truncations) from = startOffset();
       else if (found !== null && found.offset >= startOffset()) return found;
       else from = Math.max(startOffset(), found === null ? nextOffset(stored, 0) : found.offset);
+    }
+  }
+
+  /** Implements `PartitionLog.searchForRetry`. */
+  async searchForRetry(earlier: EarlierBatches): Promise<FailedRead | null> {
+    const log = this.#log;
+    const truncationsBefore = log.truncations;
+    try {
+      this.#retrySearch ??= new RetrySearch(log);
+      await this.#retrySearch.advance(earlier);
+      return null;
+    } catch (error) {
+      if (log.offline || truncationsBefore !== log.truncations) return null;
+      const message = this.#failed(error, {});
+      // Corrupt data has ended the search, so a retry of the batch would not help.
+      return error instanceof CorruptFileError ? null : { kind: 'failed', error: 'KAFKA_STORAGE_ERROR', message };
     }
   }
 

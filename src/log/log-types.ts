@@ -147,6 +147,15 @@ export interface EpochEndOffset {
   readonly endOffset: Offset;
 }
 
+/** What a log remembers of a producer's batch, to recognize a retry. */
+export interface ProducerBatch {
+  lastSequence: number;
+  lastOffset: Offset;
+  /** Equals `lastOffset - firstOffset`, which is the same as `lastSequence - firstSequence`. */
+  offsetDelta: number;
+  timestampMs: Long;
+}
+
 /** A producer as DescribeProducers reports it. */
 export interface ActiveProducer {
   readonly producerId: number;

@@ -35,6 +35,7 @@ import type {
   AppendResult,
   EpochEndOffset,
   FailedAppend,
+  FailedRead,
   InactiveSegment,
   LogReadResult,
   ReadOptions,
@@ -179,6 +180,17 @@ export class PartitionLog {
    */
   validate(records: Buffer, leaderEpoch: LeaderEpoch, nowMs: number): ValidationResult | Steps<ValidationResult> {
     return startValidation(records, this.#state.logEndOffset, nowMs, this.#validation(leaderEpoch, 'client'));
+  }
+
+  /**
+   * Call this before `appendAsLeader` with a client's batch, whose header must be complete. Returns null if the batch
+   * can be checked now. Otherwise it may be the retry of a batch that a snapshot omitted (producers/retry-search.ts),
+   * and the caller must await the promise and call again. The promise yields the failure of a read, and never rejects.
+   */
+  searchForRetry(records: Buffer): Promise<FailedRead | null> | null {
+    const entry = this.#state.producerState.producer(batch.producerId(records, 0));
+    const earlier = entry?.unfinishedSearch(batch.producerEpoch(records, 0), batch.lastSequence(records, 0)) ?? null;
+    return earlier === null || this.offline ? null : this.#reader().searchForRetry(earlier);
   }
 
   /**

@@ -43,6 +43,15 @@ export interface AppendEntry {
   readonly validated?: ValidationResult;
 }
 
+/** The work that must end before an entry can be appended. */
+export type Deferral = LargeBatch | PossibleRetry;
+
+/** A batch whose original may be in a part of the log that has to be searched first. */
+export interface PossibleRetry {
+  /** Yields the entry's `rejection` if the log could not be read. */
+  readonly search: Promise<NonNullable<AppendEntry['rejection']> | null>;
+}
+
 /** A batch that takes too long to validate in one step. */
 export interface LargeBatch {
   readonly validation: Steps<ValidationResult>;
@@ -76,10 +85,11 @@ export interface AppendRequest {
    */
   readonly onRejected?: ((entry: AppendEntry, error: ErrorName) => void) | undefined;
   /**
-   * Called for a large batch. The append then ends before that entry, and has no result for it. The caller runs the
-   * validation, and appends the entry again with `validated`. Without this function, the validation blocks.
+   * Called for an entry that cannot be appended yet. The append then ends before that entry, and has no result for it.
+   * The caller awaits the search or runs the validation, and appends the entry again with the result. Without this
+   * function, the validation blocks and nothing is searched.
    */
-  readonly onLargeBatch?: (batch: LargeBatch) => void;
+  readonly onDeferred?: (deferral: Deferral) => void;
 }
 
 /** The result for one entry. Results are in the order of the entries. */
@@ -235,10 +245,10 @@ interface AppendOutcome {
   readonly endOffset: Offset | null;
 }
 
-/** Returns null if the batch was passed to `onLargeBatch`. */
+/** Returns null if the batch was passed to `onDeferred`. */
 function appendToLog(
   services: AppendServices,
-  { nowMs, onLargeBatch }: AppendRequest,
+  { nowMs, onDeferred }: AppendRequest,
   { partition, records }: { readonly partition: Partition; readonly records: Buffer },
   entry: AppendEntry,
 ): AppendOutcome | null {
@@ -246,10 +256,16 @@ function appendToLog(
     const { verification } = entry;
     let { validated } = entry;
     const { log, leaderEpoch } = partition;
-    if (validated === undefined && onLargeBatch !== undefined && mayBeLarge(records) && !log.offline) {
+    const search = onDeferred === undefined ? null : log.searchForRetry(records);
+    if (search !== null) {
+      onDeferred?.({ search });
+      return null;
+    }
+
+    if (validated === undefined && onDeferred !== undefined && mayBeLarge(records) && !log.offline) {
       const started = log.validate(records, leaderEpoch, nowMs);
       if (!('kind' in started)) {
-        onLargeBatch({
+        onDeferred({
           validation: withPackageErrors(started),
           isWanted: () => partition.isLeader && !partition.log.offline,
         });

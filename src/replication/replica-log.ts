@@ -32,6 +32,7 @@ export type ReplicaLog = Pick<
   | 'isLagging'
   | 'latestEpoch'
   | 'validate'
+  | 'searchForRetry'
   | 'appendAsLeader'
   | 'appendAsFollower'
   | 'saveRecordsFrom'

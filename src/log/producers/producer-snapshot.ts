@@ -11,6 +11,7 @@ import { decode, encode } from '../../wire/codec.ts';
 import { crc32c } from '../../wire/crc32c.ts';
 import { producerSnapshot } from '../../wire/schema/producer-snapshot.ts';
 import { CorruptFileError } from '../storage-error.ts';
+import { batchesBefore } from './earlier-batches.ts';
 import { ProducerEntry, type ProducerState } from './producer-state.ts';
 
 const VERSION = 1;
@@ -89,7 +90,10 @@ export function decodeProducerSnapshot(bytes: Buffer, path: string): ProducerEnt
     entry.producerEpoch = row.epoch;
     entry.coordinatorEpoch = row.coordinatorEpoch;
     entry.currentTransactionFirstOffset = row.currentTxnFirstOffset;
-    if (row.lastOffset >= 0) entry.addBatch(row.lastSequence, row.lastOffset, row.offsetDelta, row.timestamp);
+    if (row.lastOffset >= 0) {
+      entry.addBatch(row.lastSequence, row.lastOffset, row.offsetDelta, row.timestamp);
+      entry.earlier = batchesBefore(entry, entry.batches[0]!);
+    }
     entry.lastTimestampMs = row.timestamp;
     return entry;
   });

@@ -4,7 +4,8 @@
  * numbers that the log has received from the producer, and the producer's open transaction.
  *
  * `check` only reads the state and `update` changes it. Live appends, recovery and replication all use `update`, so a
- * restart reproduces the same state. A transaction moves through these states:
+ * restart reproduces the same state, except that a snapshot stores only a producer's last batch (retry-search.ts).
+ * A transaction moves through these states:
  *
  *     (first transactional batch) -> ongoing -> (marker) -> unreplicated -> (high watermark passes the marker) -> gone
  *
@@ -18,8 +19,9 @@ import type { ErrorName } from '../../wire/errors.ts';
 import { bumpsEpoch, readEndTransactionMarker } from '../../wire/records/control-batch.ts';
 import * as batch from '../../wire/records/record-batch.ts';
 import { readRecords } from '../../wire/records/records.ts';
-import type { AppendAsLeaderOptions, TransactionGuard, VerifiedProducer } from '../log-types.ts';
+import type { AppendAsLeaderOptions, ProducerBatch, TransactionGuard, VerifiedProducer } from '../log-types.ts';
 import type { AbortedTransaction } from '../segment/transaction-index.ts';
+import type { EarlierBatches } from './earlier-batches.ts';
 
 /**
  * The number of batches retained per producer. Clients keep at most five requests in flight per broker. `hasEarlier`
@@ -30,14 +32,6 @@ const NO_EPOCH = -1;
 const NO_SEQUENCE = -1;
 /** Sequence numbers wrap around to 0 at this value. */
 const SEQUENCE_COUNT = 0x8000_0000;
-
-export interface ProducerBatch {
-  lastSequence: number;
-  lastOffset: Offset;
-  /** Equals `lastOffset - firstOffset`, which is the same as `lastSequence - firstSequence`. */
-  offsetDelta: number;
-  timestampMs: Long;
-}
 
 export class ProducerEntry {
   readonly producerId: number;
@@ -59,6 +53,8 @@ export class ProducerEntry {
   leaderCount = 0;
   /** The leader epoch of the last batch, or -1 if the entry comes from a snapshot, which does not store it. */
   leaderEpoch: LeaderEpoch = -1;
+  /** The batches before the one that a snapshot stored. Null if this producer epoch has no batch from a snapshot. */
+  earlier: EarlierBatches | null = null;
 
   constructor(producerId: number) {
     this.producerId = producerId;
@@ -80,6 +76,7 @@ export class ProducerEntry {
   setEpoch(producerEpoch: ProducerEpoch): void {
     if (this.producerEpoch === producerEpoch) return;
     this.batches.length = 0;
+    this.earlier = null;
     this.producerEpoch = producerEpoch;
   }
 
@@ -112,16 +109,25 @@ export class ProducerEntry {
 
   findDuplicate(producerEpoch: ProducerEpoch, baseSequence: number, lastSequence: number): ProducerBatch | null {
     if (producerEpoch !== this.producerEpoch) return null;
-    for (let i = 0; i < this.batches.length; i++) {
-      const candidate = this.batches[i]!;
-      if (
-        candidate.lastSequence === lastSequence &&
-        batch.decrementSequence(candidate.lastSequence, candidate.offsetDelta) === baseSequence
-      ) {
-        return candidate;
-      }
-    }
-    return null;
+    const isOriginal = (candidate: ProducerBatch): boolean =>
+      candidate.lastSequence === lastSequence &&
+      batch.decrementSequence(candidate.lastSequence, candidate.offsetDelta) === baseSequence;
+    return this.batches.find(isOriginal) ?? this.#earlierOf(producerEpoch)?.found.find(isOriginal) ?? null;
+  }
+
+  /** Returns the search that may still find the batch that ends with `lastSequence`, or null if there is none. */
+  unfinishedSearch(producerEpoch: ProducerEpoch, lastSequence: number): EarlierBatches | null {
+    const earlier = this.#earlierOf(producerEpoch);
+    if (earlier === null || earlier.bytesLeft <= 0) return null;
+    const distance = sequencesFrom(lastSequence, earlier.baseSequence);
+    return distance > 0 && distance < SEQUENCE_COUNT / 2 ? earlier : null;
+  }
+
+  /** Sequence numbers wrap around, so batches that lie half the sequence space back could be mistaken for new ones. */
+  #earlierOf(producerEpoch: ProducerEpoch): EarlierBatches | null {
+    const { earlier } = this;
+    if (earlier?.producerEpoch !== producerEpoch) return null;
+    return this.lastDataOffset - earlier.endOffset < SEQUENCE_COUNT / 2 ? earlier : null;
   }
 
   /**
@@ -169,6 +175,7 @@ export interface ProducerStateContent {
     | 'gaplessCount'
     | 'leaderCount'
     | 'leaderEpoch'
+    | 'earlier'
   >[];
   readonly ongoing: readonly Transaction[];
   readonly unreplicated: readonly Transaction[];

@@ -335,6 +335,12 @@ export class LogSegment {
     return this.offsetIndex.lookup(offset);
   }
 
+  /** Returns the start of a batch at or before `position`. */
+  batchStartBefore(position: FilePosition): FilePosition {
+    this.checkedIndexes();
+    return this.offsetIndex.lookupPosition(position);
+  }
+
   /** Returns null if the first batch is missing, incomplete or fails its CRC check. */
   lastOffsetOfFirstBatch(): Offset | null {
     let lastOffset: Offset | null = null;

@@ -75,9 +75,9 @@ export class LogSegments {
     this.#segments.splice(index, replaced.length, by);
   }
 
-  /** Returns the base offset of the segment that contains `offset`, or of the first segment. */
-  floorBaseOffset(offset: Offset): Offset {
-    return this.#segments[this.#floorIndex(offset)]!.baseOffset;
+  /** Returns the segment that contains `offset`, or the first segment. */
+  floor(offset: Offset): LogSegment {
+    return this.#segments[this.#floorIndex(offset)]!;
   }
 
   /** Returns all segments except the active one, oldest first. */

@@ -9,6 +9,8 @@ import { CorruptIndexError } from '../storage-error.ts';
 import { IndexFile } from './index-file.ts';
 
 const ENTRY_SIZE = 8;
+const OFFSET_FIELD = 0;
+const POSITION_FIELD = 4;
 
 export class OffsetIndex extends IndexFile {
   constructor(fileSystem: FileSystem, place: SegmentPlace, onDisk: boolean) {
@@ -51,8 +53,16 @@ export class OffsetIndex extends IndexFile {
 
   /** Returns the position of the last entry at or below `offset`, or 0 if there is none. A scan starts from there. */
   lookup(offset: Offset): FilePosition {
-    const index = this.#floor(offset);
-    return index < 0 ? 0 : this.loaded().readInt32BE(index * ENTRY_SIZE + 4);
+    return this.#positionOf(this.#floor(OFFSET_FIELD, offset - this.place.baseOffset));
+  }
+
+  /** Returns the position of the last entry at or below `position`, or 0 if there is none. */
+  lookupPosition(position: FilePosition): FilePosition {
+    return this.#positionOf(this.#floor(POSITION_FIELD, position));
+  }
+
+  #positionOf(index: number): FilePosition {
+    return index < 0 ? 0 : this.loaded().readInt32BE(index * ENTRY_SIZE + POSITION_FIELD);
   }
 
   /** Returns the last entry without loading the index, or null if that is not possible. */
@@ -64,18 +74,17 @@ export class OffsetIndex extends IndexFile {
 
   /** Position of the last entry, 0 when there is none. */
   lastPosition(): FilePosition {
-    return this.entryCount === 0 ? 0 : this.loaded().readInt32BE((this.entryCount - 1) * ENTRY_SIZE + 4);
+    return this.#positionOf(this.entryCount - 1);
   }
 
-  /** Index of the last entry whose offset is not above `offset`; -1 when there is none. */
-  #floor(offset: Offset): number {
+  /** Index of the last entry whose `field` is not above `value`; -1 when there is none. */
+  #floor(field: typeof OFFSET_FIELD | typeof POSITION_FIELD, value: number): number {
     const entries = this.loaded();
-    const relative = offset - this.place.baseOffset;
     let low = -1;
     let high = this.entryCount - 1;
     while (low < high) {
       const middle = (low + high + 1) >> 1;
-      if (entries.readInt32BE(middle * ENTRY_SIZE) <= relative) low = middle;
+      if (entries.readInt32BE(middle * ENTRY_SIZE + field) <= value) low = middle;
       else high = middle - 1;
     }
     return low;
@@ -83,6 +92,6 @@ export class OffsetIndex extends IndexFile {
 
   /** Removes the entries at or above `offset`. */
   truncateTo(offset: Offset): void {
-    this.truncateToCount(this.#floor(offset - 1) + 1);
+    this.truncateToCount(this.#floor(OFFSET_FIELD, offset - 1 - this.place.baseOffset) + 1);
   }
 }

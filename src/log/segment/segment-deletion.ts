@@ -63,7 +63,7 @@ export function* deleteOldSegments(log: LogState, highWatermark: () => Offset | 
  */
 export function deleteSegmentsBefore(log: LogState, offset: Offset): number {
   if (log.offline) return 0;
-  const endOffset = log.segments.floorBaseOffset(Math.min(offset, log.writer.writtenEndOffset));
+  const endOffset = log.segments.floor(Math.min(offset, log.writer.writtenEndOffset)).baseOffset;
   if (endOffset === log.segments.firstBaseOffset) return 0;
   log.truncations++;
   // Advance the log start offset first, so that no reader tries to read the files that are being deleted.

@@ -7,6 +7,7 @@ import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { describe, expect, test } from 'vitest';
+import { sendFiveBatches } from '../../support/clients/retried-batches.ts';
 import { askBroker, PATIENT_STREAMS_GROUPS, RawStreamsMember } from '../../support/clients/streams-member.ts';
 import {
   type BrokerOptions,
@@ -229,11 +230,15 @@ async function handOver(first: Kind, end: 'clean stop' | 'kill -9', release: '4.
     await member.commit(broker.port, 1);
     const streamsBefore = await streamsView(filled, member, 1);
     expect(streamsBefore[0]).toMatchObject({ groups: [{ groupState: 'Stable' }] });
+    await filled.output('kafka-topics', ['--create', '--topic', 'retried']);
+    await sendFiveBatches(broker.bootstrap, 'retried');
     await (end === 'clean stop' ? broker.stop() : broker.kill());
     if (first === 'ottla') await expectNoComplaint(host, dataPath);
 
     const other = await adopt(second);
     expect(await view(other, count)).toEqual(before);
+    // Apache Kafka recognizes only the batch that is in the snapshot.
+    if (second === 'ottla') await sendFiveBatches(other.broker.bootstrap, 'retried');
     expect(await streamsView(other, member, 1)).toEqual(streamsBefore);
     // A changed rack makes this broker write the streams group's records, too.
     await member.heartbeat(other.broker.port, { rackId: 'moved' });

@@ -1,8 +1,9 @@
 // Records what was appended to a log, and checks the invariants that the log must satisfy after any crash.
 import { expect } from 'vitest';
+import { groupedBy } from '../../../src/base/grouped-by.ts';
 import type { PartitionLog } from '../../../src/log/partition-log.ts';
 import { buildEndTransactionBatch } from '../../../src/wire/records/control-batch.ts';
-import { append, batchOf, NOW_MS, readAll } from './logs.ts';
+import { append, batchOf, NOW_MS, readAll, retry } from './logs.ts';
 
 interface AppendedBatch {
   readonly firstOffset: number;
@@ -129,7 +130,7 @@ export class LogHistory {
     expect(found, `${what}: records`).toEqual(wanted.filter((entry) => Number.parseInt(entry, 10) >= start));
 
     this.#checkTransactions(log, kept, what);
-    this.#checkProducers(log, kept, what);
+    await this.#checkProducers(log, kept, what);
     const epochs = kept.filter(({ endOffset }) => endOffset > start);
     if (epochs.length > 0) {
       const last = epochs.at(-1)!.leaderEpoch;
@@ -174,25 +175,29 @@ export class LogHistory {
     ).toEqual(overlapping);
   }
 
-  /** A retry of the last batch must be detected as a duplicate, and a sequence gap must be rejected. */
-  #checkProducers(log: PartitionLog, kept: readonly AppendedBatch[], what: string): void {
-    const lastOf = new Map<number, AppendedBatch>();
-    for (const batch of kept) {
-      if (batch.kind === 'data' && batch.producerId >= 0 && batch.firstOffset >= log.logStartOffset) {
-        lastOf.set(batch.producerId, batch);
-      }
-    }
-    for (const [producerId, { firstOffset, values, baseSequence, transactional, leaderEpoch }] of lastOf) {
-      const send = (sequence: number) =>
-        log.appendAsLeader(batchOf(values, { producerId, producerEpoch: 0, baseSequence: sequence, transactional }), {
-          leaderEpoch: Math.max(leaderEpoch, log.latestEpoch),
-          origin: 'client',
+  /** A retry of any of a producer's last five batches must be detected as a duplicate, and a sequence gap must be rejected. */
+  async #checkProducers(log: PartitionLog, kept: readonly AppendedBatch[], what: string): Promise<void> {
+    const idempotent = kept.filter(
+      ({ kind, producerId, firstOffset }) => kind === 'data' && producerId >= 0 && firstOffset >= log.logStartOffset,
+    );
+    const send = ({ producerId, values, transactional, leaderEpoch }: AppendedBatch, baseSequence: number) =>
+      retry(
+        log,
+        batchOf(values, { producerId, producerEpoch: 0, baseSequence, transactional }),
+        Math.max(leaderEpoch, log.latestEpoch),
+      );
+
+    for (const [producerId, batches] of groupedBy(idempotent, (batch) => batch.producerId)) {
+      for (const batch of batches.slice(-5)) {
+        const { baseSequence, firstOffset } = batch;
+        expect(await send(batch, baseSequence), `${what}: retry of ${producerId}/${baseSequence}`).toMatchObject({
+          kind: 'duplicate',
+          firstOffset,
         });
-      expect(send(baseSequence), `${what}: retry of producer ${producerId}`).toMatchObject({
-        kind: 'duplicate',
-        firstOffset,
-      });
-      expect(send(baseSequence + values.length + 5), `${what}: gap of producer ${producerId}`).toMatchObject({
+      }
+      const last = batches.at(-1)!;
+      const afterGap = last.baseSequence + last.values.length + 5;
+      expect(await send(last, afterGap), `${what}: gap of producer ${producerId}`).toMatchObject({
         kind: 'failed',
         error: 'OUT_OF_ORDER_SEQUENCE_NUMBER',
       });

@@ -5,7 +5,7 @@ import type { Random } from '../../../src/base/random.ts';
 import type { FileSystem } from '../../../src/io/file-system.ts';
 import { LogDirectory, type LogDirectoryOptions } from '../../../src/log/directory/log-directory.ts';
 import type { LogConfig } from '../../../src/log/log-config.ts';
-import type { PartitionLog } from '../../../src/log/partition-log.ts';
+import type { AppendResult, FailedRead, PartitionLog } from '../../../src/log/partition-log.ts';
 import * as batch from '../../../src/wire/records/record-batch.ts';
 import { type BatchOptions, batches, buildBatch, type Record, readRecords } from '../../../src/wire/records/records.ts';
 
@@ -147,6 +147,15 @@ export async function append(log: PartitionLog, records: Buffer, leaderEpoch = 0
   if (result.kind === 'failed') throw new Error(`${result.error}: ${result.message}`);
   await result.written;
   return result.firstOffset;
+}
+
+/** Sends a batch that the log may already have, in the steps of the Produce path. */
+export async function retry(log: PartitionLog, records: Buffer, leaderEpoch = 0): Promise<AppendResult | FailedRead> {
+  for (let search = log.searchForRetry(records); search !== null; search = log.searchForRetry(records)) {
+    const failure = await search;
+    if (failure !== null) return failure;
+  }
+  return log.appendAsLeader(records, { leaderEpoch, origin: 'client' });
 }
 
 export function splitBatches(records: Buffer): Buffer[] {

@@ -14,6 +14,7 @@ import {
   readAll,
   readBatches,
   readValues,
+  retry,
   VirtualTime,
 } from '../../support/disks/logs.ts';
 import { SimulatedDisk } from '../../support/disks/simulated-disk.ts';
@@ -749,14 +750,14 @@ describe('idempotent producers (KIP-98)', () => {
     expect(log.appendAsLeader(send(0, 1), newest)).toMatchObject(duplicate);
   });
 
-  test('after a restart, only the replayed batches are known to have been written', async () => {
+  test('after a restart, the batches before the one in the snapshot are found in the log', async () => {
     const fileSystem = new SimulatedDisk();
     const { log, directory } = await openLog(fileSystem);
     for (let sequence = 0; sequence < 3; sequence++) await append(log, send(sequence));
     await directory.close({ brokerEpoch: 1 });
     const { log: reopened } = await openLog(fileSystem);
     for (let sequence = 3; sequence < 9; sequence++) await append(reopened, send(sequence), 1);
-    expect(reopened.appendAsLeader(send(1), nextLeader)).toMatchObject(outOfOrder);
+    expect(await retry(reopened, send(1), 1)).toMatchObject({ kind: 'duplicate', firstOffset: 1 });
     expect(reopened.appendAsLeader(send(2), nextLeader)).toMatchObject(duplicate);
   });
 

@@ -115,6 +115,7 @@ export class FakeLog implements ReplicaLog {
   readonly topicId: Uuid;
   config: LogConfig;
   startTransactionVerification = () => null;
+  searchForRetry = () => null;
   logStartOffset = 0;
   writtenEndOffset = 0;
   /** Writes complete in a microtask unless this is set. */
