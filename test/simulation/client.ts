@@ -34,7 +34,7 @@ export interface ClientOptions {
   readonly history: History;
 }
 
-interface Leader {
+export interface Leader {
   readonly topicId: string;
   readonly address: Address;
 }
@@ -50,7 +50,7 @@ export class Client {
   readonly #leaders = new Map<string, Leader>();
   readonly #coordinators = new Map<string, Address>();
 
-  constructor(options: ClientOptions) {
+  constructor(options: ClientOptions, requestsInFlightMax = 1) {
     this.options = options;
     const { host, time, network, life, random } = options;
     this.#clients = nodeClients(
@@ -66,7 +66,7 @@ export class Client {
         requestTimeoutMs: REQUEST_TIMEOUT_MS,
         reconnectBackoffMs: 20,
         reconnectBackoffMaxMs: 200,
-        requestsInFlightMax: 1,
+        requestsInFlightMax,
       },
     );
   }
@@ -180,7 +180,7 @@ export class Client {
 
 /**
  * A deposed leader that has not heard of its successor lacks the successor's batches, so it rejects the next one as out of order. A leader
- * that lost an acknowledged batch keeps rejecting it, and the producer never finishes.
+ * that lost an acknowledged batch keeps rejecting it, and the producer never finishes. The pipelining producer is stricter.
  */
 export function isRetriable(error: ErrorName): boolean {
   if (error === 'OUT_OF_ORDER_SEQUENCE_NUMBER') return true;

@@ -26,6 +26,7 @@ const KINDS = [
   'kill all mid-write',
   'power loss',
   'clean stop',
+  'clean stop of all, without responses',
   'stand still',
   'clock jump',
   'clock drift',
@@ -91,6 +92,7 @@ export class Faults {
     },
     'power loss': () => this.#losePower(),
     'clean stop': () => this.#stop(this.#anyNode),
+    'clean stop of all, without responses': () => this.#stopAllWithoutResponses(),
     'stand still': () => this.#standStill(this.#anyNode),
     'clock jump': () => this.#jumpClock(this.#anyNode),
     'clock drift': () => this.#driftClock(this.#anyNode),
@@ -233,6 +235,19 @@ export class Faults {
     });
   }
 
+  /** Leaves batches in the logs that their producers will retry, when every replica has only a snapshot of their state. */
+  #stopAllWithoutResponses(): void {
+    const { cluster, network, clientHosts, say } = this.#options;
+    say('clients get no responses');
+    for (const nodeId of cluster.nodeIds) for (const host of clientHosts) network.block(hostOf(nodeId), host);
+
+    this.#after(500, () => {
+      for (const host of clientHosts) network.breakOutgoing(host);
+      for (const nodeId of cluster.nodeIds) this.#stop(nodeId);
+      this.#healLater();
+    });
+  }
+
   #restartLater(nodeId: number): void {
     const downMs = this.#random.oneIn(2) ? this.#random.nextInt(500) : this.#random.nextInt(10_000);
     this.#after(downMs, () => this.#restart(nodeId));
@@ -352,7 +367,12 @@ export class Faults {
       if (shape !== 'to it') network.block(hostOf(nodeId), host);
     }
     say(`node ${nodeId} is cut off from ${peers.join(' and ')}${withClients ? ' and clients' : ''}, ${shape}`);
-    this.#after(random.nextInt(10_000), () => {
+    this.#healLater();
+  }
+
+  #healLater(): void {
+    const { network, say } = this.#options;
+    this.#after(this.#random.nextInt(10_000), () => {
       say('the network is whole');
       network.heal();
     });

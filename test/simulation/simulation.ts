@@ -11,7 +11,7 @@
  */
 import { SeededRandom } from '../fuzz/seeded-random.ts';
 import { createTopics, LOSSY_TOPIC, runAdministrator } from './administrator.ts';
-import { Client, type ClientOptions, TOPIC } from './client.ts';
+import { type Address, Client, type ClientOptions, TOPIC } from './client.ts';
 import { type Isolation, readAll, runConsumer } from './consumers.ts';
 import { type FaultKind, Faults } from './faults.ts';
 import { checkStillAborted } from './final-checks.ts';
@@ -21,13 +21,13 @@ import { History } from './history.ts';
 import { runLogKeeper } from './log-keeper.ts';
 import { LossWatch } from './loss-watch.ts';
 import { type OutageKind, Outages } from './outages.ts';
-import { runProducer, runWanderingProducer } from './producers.ts';
+import { runPipeliningProducer, runProducer, runWanderingProducer } from './producers.ts';
 import { runQuorumAdministrator } from './quorum-administrator.ts';
 import { Reconfigurer } from './reconfigurer.ts';
 import { type Shape, shapeOf, withOutageSettings } from './shapes.ts';
 import { configureShareGroups, runShareMembers } from './share-members.ts';
 import { NO_SHARE_COUNTS, SHARE_GROUPS, type ShareCounts, ShareWatch } from './share-watch.ts';
-import { SimulatedCluster } from './simulated-cluster.ts';
+import { hostOf, SimulatedCluster } from './simulated-cluster.ts';
 import { SimulatedNetwork } from './simulated-network.ts';
 import {
   HANGING_PREFIX,
@@ -95,6 +95,7 @@ const LOG_KEEPER_HOST = 16;
 const SHARE_MEMBER_HOSTS = [17, 18, 19, 20, 21, 22];
 const RECONFIGURER_HOST = 23;
 const HANGING_HOST = 24;
+const PIPELINING_HOST = 25;
 const hostOfClient = (index: number): string => `10.0.1.${index}`;
 /**
  * The clients whose requests must not be duplicated, or arrive long after they were retried, as on a lossy network. A late commit would
@@ -158,9 +159,9 @@ class World {
     const history = this.#history;
     const watch = new Watch(cluster, history);
     const say = (text: string) => this.#say(text);
-    const clientHosts = Array.from({ length: CLIENT_HOST_COUNT }, (_, index) => hostOfClient(index + 1)).filter(
-      (host) => !PUNCTUAL.has(host),
-    );
+    const clientHosts = [...Array.from({ length: CLIENT_HOST_COUNT }, (_, index) => index + 1), PIPELINING_HOST]
+      .map(hostOfClient)
+      .filter((host) => !PUNCTUAL.has(host));
     this.#network = network;
     this.#cluster = cluster;
     this.#watch = watch;
@@ -352,6 +353,7 @@ class World {
     return [
       runProducer(this.#client(1), 'p1', isOver, largeValueSize),
       runProducer(this.#client(2), 'p2', isOver, largeValueSize),
+      runPipeliningProducer(this.#client(PIPELINING_HOST), isOver, (...where) => this.#leads(...where)),
       runConsumer(this.#client(3), 'uncommitted', isOver),
       runConsumer(this.#client(4), 'committed', isOver),
       runCommitter(this.#client(5), 'committer', isOver),
@@ -364,6 +366,11 @@ class World {
       ...(this.#shape.logsChange ? [runLogKeeper(this.#client(LOG_KEEPER_HOST), this.#cluster.dataPaths, isOver)] : []),
       ...(this.#shape.votersChange ? [this.#quorumAdministrator(isOver)] : []),
     ];
+  }
+
+  #leads({ host }: Address, partition: number): boolean {
+    const found = this.#watch.partitions.find((each) => each.topic === TOPIC && each.partition === partition);
+    return found !== undefined && hostOf(this.#watch.committedStateOf(found).leader) === host;
   }
 
   #quorumAdministrator(isOver: () => boolean): Promise<void> {
