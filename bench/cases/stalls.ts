@@ -2,6 +2,7 @@
 import type { RunningBroker } from '../../test/support/clusters/brokers.ts';
 import type { BenchOptions, BenchRow, BenchSize } from '../harness/bench.ts';
 import { startServer } from '../harness/side-by-side.ts';
+import { manyRetries } from './retry-stall.ts';
 import {
   compressedBatches,
   manyGroups,
@@ -20,10 +21,18 @@ interface Scale {
   readonly segments: number;
   readonly groups: number;
   readonly names: number;
+  readonly producers: number;
 }
 
-const tiny: Scale = { batchBytes: 100_000, batchSize: '100 KB', segments: 20, groups: 20, names: 3000 };
-const usual: Scale = { batchBytes: 8_000_000, batchSize: '8 MB', segments: 5000, groups: 10_000, names: 100_000 };
+const tiny: Scale = { batchBytes: 100_000, batchSize: '100 KB', segments: 20, groups: 20, names: 3000, producers: 3 };
+const usual: Scale = {
+  batchBytes: 8_000_000,
+  batchSize: '8 MB',
+  segments: 5000,
+  groups: 10_000,
+  names: 100_000,
+  producers: 200,
+};
 /** The batch is large enough to be streamed, and an array may have a million elements. */
 const tenfold: Scale = {
   batchBytes: 99 * 1_048_576,
@@ -31,6 +40,8 @@ const tenfold: Scale = {
   segments: 50_000,
   groups: 100_000,
   names: 1_000_000,
+  // With more, a producer's five batches would span more than the broker searches.
+  producers: 900,
 };
 const scales: Readonly<Record<BenchSize, readonly Scale[]>> = { smoke: [tiny], quick: [usual], full: [usual, tenfold] };
 
@@ -45,7 +56,7 @@ export async function benchStalls({ size }: BenchOptions): Promise<BenchRow[]> {
       await broker.remove();
     }
   };
-  for (const { batchBytes, batchSize, segments, groups, names } of scales[size]) {
+  for (const { batchBytes, batchSize, segments, groups, names, producers } of scales[size]) {
     await run((broker) => compressedBatches(broker, batchBytes, batchSize));
     await run((broker) => manySegments(broker, segments), {
       'log.initial.task.delay.ms': '0',
@@ -54,6 +65,7 @@ export async function benchStalls({ size }: BenchOptions): Promise<BenchRow[]> {
     await run((broker) => manyGroups(broker, groups));
     await run((broker) => offsetExpiry(broker, groups), { 'offsets.retention.check.interval.ms': '1000' });
     await run((broker) => manyNames(broker, names));
+    await run((broker) => manyRetries(broker, producers));
   }
   return stalls.flatMap(({ name, cpuMs, wallMs, oneBatchCpuMs }) => [
     {
