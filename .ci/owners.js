@@ -46,6 +46,7 @@ export const OWNERS = {
   'test/compat/release-command.test.ts': 'platforms',
   'test/compat/released/1038990e.test.ts': 'later-releases',
   'test/compat/released/1da28da8.test.ts': 'later-releases',
+  'test/compat/released/23310752.test.ts': 'later-releases',
   'test/compat/released/35aa0e6.test.ts': 'later-releases',
   'test/compat/released/3a1a47ae.test.ts': 'later-releases',
   'test/compat/released/97fd4e46.test.ts': 'later-releases',

@@ -207,7 +207,7 @@ export const DIFFERENCES: readonly Difference[] = [
     reason: "A forwarder that ends TLS gives the console's own page this origin, so refusing it was a wrong result.",
   },
   {
-    file: '1038990e:docs/start/test-frameworks.md, program 2',
+    file: '23310752:docs/start/test-frameworks.md, program 2',
     test: 'program 2',
     error: /for 1 record in topic "orders", but found none.*topic ordres was created/s,
     reason: 'This is no difference. The example misspells a topic on purpose, to show what a failure prints.',

@@ -1,0 +1,3 @@
+import { describeTestsOf } from './vitest-files.ts';
+
+await describeTestsOf('23310752');
