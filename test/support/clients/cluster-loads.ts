@@ -39,6 +39,11 @@ export interface Load {
   kill(): Promise<void>;
 }
 
+/** A producer that writes only what the test sends. */
+export interface ScriptedLoad extends Load {
+  send(partition: number, value: string): void;
+}
+
 /** Emits `timeout` when a write gets no response. */
 class ImpatientSocket extends Socket {
   constructor() {
@@ -119,7 +124,7 @@ export async function kafkajsLoad(bootstrap: string, topic: string): Promise<Loa
 }
 
 /** Runs a program that prints each acknowledged record as `topic partition offset value`, and exits when its standard input closes. */
-function programLoads(command: string, args: readonly string[], topics: readonly string[]): Load[] {
+function programLoads(command: string, args: readonly string[], topics: readonly string[]): ScriptedLoad[] {
   const acknowledged = new Map<string, StoredRecord[]>(topics.map((topic) => [topic, []]));
   let isOn = true;
   const running: RunningProcess = startProcess(command, args, {
@@ -146,7 +151,10 @@ function programLoads(command: string, args: readonly string[], topics: readonly
     await ended;
   };
   const kill = (): Promise<void> => running.stop('SIGKILL');
-  return topics.map((topic) => ({ topic, acknowledged: acknowledged.get(topic)!, said, ended, stop, kill }));
+  return topics.map((topic) => {
+    const send = (partition: number, value: string) => running.child.stdin?.write(`${topic} ${partition} ${value}\n`);
+    return { topic, acknowledged: acknowledged.get(topic)!, said, ended, stop, kill, send };
+  });
 }
 
 /** Java's producer writes idempotently to the first topic, and in transactions, some of them aborted, to the second. */
@@ -159,6 +167,25 @@ export function javaLoads(java: JavaToolchain, bootstrap: string, topics: readon
 export function librdkafkaLoads(python: string, bootstrap: string, topic: string): Load[] {
   const script = join(repositoryPath, 'test', 'compat', 'clients', 'python', 'confluent_load.py');
   return programLoads(python, [script, bootstrap, topic, String(PARTITIONS)], [topic]);
+}
+
+/** One of Java's producers for each topic. Apart from `settings`, which are `name=value`, they have the defaults. */
+export function scriptedJavaLoads(
+  java: JavaToolchain,
+  topics: readonly string[],
+  settings: readonly string[],
+): ScriptedLoad[] {
+  return programLoads('java', programArguments(java, '128m', 'ScriptedProducers', settings), topics);
+}
+
+/** The same with librdkafka's idempotent producer. */
+export function scriptedLibrdkafkaLoads(
+  python: string,
+  topics: readonly string[],
+  settings: readonly string[],
+): ScriptedLoad[] {
+  const script = join(repositoryPath, 'test', 'compat', 'clients', 'python', 'confluent_scripted.py');
+  return programLoads(python, [script, ...settings], topics);
 }
 
 /** Everything that a read_committed consumer sees of a topic up to now. */
