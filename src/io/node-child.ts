@@ -40,25 +40,33 @@ export function onOwnMessage<Message>(
 }
 
 /**
- * Calls `listener` when the child has exited, and its output and messages have been read. That is the event `close`, but
- * Deno often omits it for a child with an IPC channel. Returns a function that cancels the call.
+ * Calls `listener` once, when the child has exited, and its output and messages have been read. That is the event `close`,
+ * but Deno often omits it for a child with an IPC channel. Returns a function that cancels the call.
  */
 export function onEnded(child: ChildProcess, timer: Timer, listener: () => void): () => void {
   const streams = [child.stdout, child.stderr].flatMap((stream) => stream ?? []);
   let lastMessages: TimerHandle | null = null;
+  // A listener that is removed during an event still receives it. The last stream's `close` emits the child's `close`,
+  // so `check` can run after `end`.
+  let isWatching = true;
+
   const check = (): void => {
+    if (!isWatching) return;
     const hasExited = child.exitCode !== null || child.signalCode !== null;
     if (hasExited && streams.every((stream) => stream.closed)) lastMessages ??= timer.schedule(LAST_MESSAGES_MS, end);
   };
   const cancel = (): void => {
+    isWatching = false;
     lastMessages?.cancel();
     child.off('close', end).off('exit', check);
     for (const stream of streams) stream.off('close', check);
   };
   function end(): void {
+    if (!isWatching) return;
     cancel();
     listener();
   }
+
   child.on('close', end).on('exit', check);
   for (const stream of streams) stream.on('close', check);
   check();
