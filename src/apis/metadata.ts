@@ -27,9 +27,9 @@ import { perItem } from './pipeline/access.ts';
 import { authorizedOperations, clusterOperations, OPERATIONS_OMITTED } from './shared/authorized-operations.ts';
 import { holdsOnCluster } from './shared/item-access.ts';
 import {
-  aliveBrokers,
   aliveReplicas,
   controllerIdForClients,
+  listedBrokers,
   type MetadataView,
   viewPartition,
 } from './shared/metadata-view.ts';
@@ -103,15 +103,23 @@ export function metadataHandler(services: MetadataServices): Handler<typeof meta
         ? requested.then((known) => serve(request, context, known))
         : serve(request, context, requested);
     },
-    failed: (request, error) => ({
-      errorCode: errorCode(error),
-      topics: (request.topics ?? []).map((topic) => ({
+    failed(request, error, _message, { connection }) {
+      const topics = (request.topics ?? []).map((topic) => ({
         errorCode: errorCode(error),
         // Before version 12 the name cannot be null, so Kafka sends an empty string.
         name: topic.name ?? '',
         topicId: topic.topicId,
-      })),
-    }),
+      }));
+      // librdkafka forgets its brokers if a response has topics but no broker. If it has no topics, the empty list is
+      // the only sign of a failure before version 13. A malformed request gets Kafka's response.
+      const listsBrokers = topics.length > 0 && error !== 'INVALID_REQUEST';
+      const cluster = listsBrokers && {
+        brokers: listedBrokers(metadata, connection),
+        clusterId: metadata.clusterId,
+        controllerId: controllerIdForClients(metadata),
+      };
+      return { errorCode: errorCode(error), topics, ...cluster };
+    },
   };
 }
 
@@ -213,12 +221,7 @@ function* respondInSteps(
   const { image } = view;
   const operationsOf = (name: string): number =>
     request.includeTopicAuthorizedOperations ? authorizedOperations(permissions, 'TOPIC', name) : OPERATIONS_OMITTED;
-  const brokers = aliveBrokers(view, connection).map(({ broker, endpoint }) => ({
-    nodeId: broker.brokerId,
-    host: endpoint.host,
-    port: endpoint.port,
-    rack: broker.rack,
-  }));
+  const brokers = listedBrokers(view, connection);
   const controllerId = controllerIdForClients(view);
   const viewpoint: Viewpoint = { image, connection, apiVersion, operationsOf, partitionCount: 0 };
 

@@ -37,18 +37,31 @@ export function endpointFor(broker: BrokerImage, view: MetadataView, connection:
   return { host: isOnSameHost ? dialledHost : host, port };
 }
 
-/** Returns the unfenced brokers that have an endpoint for the client's listener. */
-export function aliveBrokers(
-  view: MetadataView,
-  connection: ConnectionContext,
-): { broker: BrokerImage; endpoint: Endpoint }[] {
-  const alive: { broker: BrokerImage; endpoint: Endpoint }[] = [];
+export interface ListedBroker extends Endpoint {
+  readonly nodeId: number;
+  readonly rack: string | null;
+}
+
+/**
+ * Returns the unfenced brokers that have an endpoint for the client's listener. If there is none, as while a whole
+ * cluster stops, it returns this broker. After an empty list, librdkafka forgets every broker and may never reconnect.
+ */
+export function listedBrokers(view: MetadataView, connection: ConnectionContext): ListedBroker[] {
+  const alive: ListedBroker[] = [];
   for (const broker of view.image.brokers.values()) {
     if (broker.fenced) continue;
     const endpoint = endpointFor(broker, view, connection);
-    if (endpoint !== null) alive.push({ broker, endpoint });
+    if (endpoint !== null) alive.push({ nodeId: broker.brokerId, ...endpoint, rack: broker.rack });
   }
-  return alive;
+  if (alive.length > 0) return alive;
+
+  const own = view.image.brokers.get(view.brokerId);
+  const registered = own === undefined ? null : endpointFor(own, view, connection);
+  const endpoint = registered ?? {
+    host: view.dialledHost?.(connection) ?? connection.localHost,
+    port: connection.localPort,
+  };
+  return [{ nodeId: view.brokerId, ...endpoint, rack: own?.rack ?? null }];
 }
 
 /**

@@ -166,6 +166,35 @@ describe('Metadata', () => {
     expect(response.brokers.map(({ nodeId }) => nodeId)).toEqual([2]);
   });
 
+  it('lists the responding broker if all are fenced, in every version', async () => {
+    const fenced = view([broker(1, { fenced: true, rack: 'r1' }), broker(2, { fenced: true })], []);
+    for (let version = 0; version <= 13; version++) {
+      expect(await ask(fenced, request([{ name: 'a' }]), { version })).toMatchObject({
+        brokers: [{ nodeId: 1, host: 'broker1', port: 9091, rack: version >= 1 ? 'r1' : null }],
+        controllerId: -1,
+      });
+    }
+  });
+
+  it.each([
+    ['the others lack the listener', [broker(1, { fenced: true }), broker(2, { listeners: [] })], {}, 'broker1:9091'],
+    ['it advertises the dialled host', [broker(1, { fenced: true })], { dialledHost: () => 'dialled' }, 'dialled:7'],
+    ['it is not registered', [], {}, '127.0.0.1:7'],
+    ['its registration lacks the listener', [broker(1, { listeners: [] })], { dialledHost: () => 'tls' }, 'tls:7'],
+  ])('lists the responding broker rather than none if %s', async (_case, brokers, options, address) => {
+    const response = await ask(view(brokers, [], options), request([]), { localPort: 7 });
+    expect(response.brokers.map(({ nodeId, host, port }) => [nodeId, `${host}:${port}`])).toEqual([[1, address]]);
+  });
+
+  it.each([
+    ['LEADER_NOT_AVAILABLE', [{ name: 'a' }], 2],
+    ['LEADER_NOT_AVAILABLE', null, 0],
+    ['INVALID_REQUEST', [{ name: 'a' }], 0],
+  ])('fails with %s for the topics %j, and lists %i brokers', (error, topics, count) => {
+    const handler = metadataHandler({ metadata: cluster, autoTopicCreation: noCreation, timeBudget: neverSpent });
+    expect(handler.failed(request(topics), error, null, contextOf(12)).brokers ?? []).toHaveLength(count);
+  });
+
   it('reports a replica as offline if its broker is fenced, unknown or lacks the listener, or its directory is lost', async () => {
     const lost = 'AAAAAAAAAAAAAAAAAAAAAg';
     const brokers = [
