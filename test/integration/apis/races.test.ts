@@ -84,6 +84,52 @@ describe('first requests', () => {
     expect(await otherEvents(broker)).toEqual([]);
   });
 
+  it.each([
+    ['succeeds', 'old', 'NONE', 'NONE'],
+    ['does not reach the coordinator', 'missing', UNKNOWN, LOADING],
+  ])('of a group follow a transactional commit that %s', async (_outcome, name, commitError, fetchError) => {
+    const { send } = await start();
+    const [, { producerId, producerEpoch }] = await twice(async () => {
+      await send('FindCoordinator', 3, { key: 'a', keyType: 1 });
+      return send('InitProducerId', 4, { transactionalId: 'a', transactionTimeoutMs: 60_000 });
+    });
+    await twice(() => send('FindCoordinator', 3, { key: 'a', keyType: 0 }));
+
+    const transaction = { transactionalId: 'a', groupId: 'a', producerId, producerEpoch };
+    await send('AddOffsetsToTxn', 3, transaction);
+    const topics = [{ name, partitions: [{ partitionIndex: 0, committedOffset: 1 }] }];
+    const committed = await send('TxnOffsetCommit', 3, { ...transaction, topics });
+    expect(errorOf(first(committed, 'topics', 'partitions'))).toBe(commitError);
+    expect(errorOf(await send('OffsetFetch', 7, { groupId: 'a', topics: null }))).toBe(fetchError);
+  });
+
+  const member = { groupId: 'b', memberId: 'AAAAAAAAAAAAAAAAAAAAAg', memberEpoch: 0 };
+  it.each([
+    ['DescribeGroups', 5, { groups: ['b'] }, 'NONE'],
+    ['DescribeGroups', 6, { groups: ['b'] }, 'NONE'],
+    ['ConsumerGroupDescribe', 0, { groupIds: ['b'] }, 'NONE'],
+    ['ShareGroupDescribe', 1, { groupIds: ['b'] }, 'NONE'],
+    ['StreamsGroupDescribe', 0, { groupIds: ['b'] }, 'NONE'],
+    ['ShareGroupHeartbeat', 1, { ...member, subscribedTopicNames: ['old'] }, 'NONE'],
+    ['DescribeShareGroupOffsets', 0, { groups: [{ groupId: 'b', topics: null }] }, 'NONE'],
+    ['DeleteGroups', 2, { groupsNames: ['b'] }, 'NONE'],
+    ['OffsetDelete', 0, { groupId: 'b', topics: [] }, 'NONE'],
+    ['ShareGroupHeartbeat', 1, { ...member, groupId: '' }, LOADING],
+    ['ListGroups', 4, {}, LOADING],
+  ])('of a group follow %s v%i %j with %s', async (api, version, body, error) => {
+    const { send } = await start();
+    await twice(() => send('FindCoordinator', 3, { key: 'a', keyType: 0 }));
+    await send(api, version, body);
+    expect(errorOf(await send('OffsetFetch', 7, { groupId: 'a', topics: null }))).toBe(error);
+  });
+
+  it('of a transaction succeed once its coordinator has described one', async () => {
+    const { send } = await start();
+    await twice(() => send('FindCoordinator', 3, { key: 'a', keyType: 1 }));
+    await send('DescribeTransactions', 0, { transactionalIds: ['a'] });
+    expect(errorOf(await send('InitProducerId', 4, { transactionalId: 'a', transactionTimeoutMs: 1000 }))).toBe('NONE');
+  });
+
   it('follow an emulated release with ZooKeeper', async () => {
     const { lookUp, send, create, write } = await start({ emulate: '2.8' });
     expect(await twice(() => lookUp('auto', true))).toEqual(['LEADER_NOT_AVAILABLE', 'NONE']);
