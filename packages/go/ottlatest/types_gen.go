@@ -71,15 +71,18 @@ type TopicDetails struct {
 	Configs map[string]string `json:"configs"`
 }
 
-// PartitionDetails describes a partition. Its leader and its offsets are nil if it has no leader.
+// PartitionDetails describes a partition. Its leader and its offsets are nil if they are unknown.
 type PartitionDetails struct {
 	Partition int `json:"partition"`
 	// Leader is nil if the partition has no leader. Its offsets are then unknown too.
-	Leader      *int   `json:"leader"`
-	Replicas    []int  `json:"replicas"`
-	ISR         []int  `json:"isr"`
+	Leader   *int  `json:"leader"`
+	Replicas []int `json:"replicas"`
+	ISR      []int `json:"isr"`
+	// StartOffset is nil if the end offset is unknown.
 	StartOffset *int64 `json:"startOffset"`
-	EndOffset   *int64 `json:"endOffset"`
+	// EndOffset is nil if it is unknown: there is no leader, or a new one has withheld it for two seconds, as below
+	// min.insync.replicas.
+	EndOffset *int64 `json:"endOffset"`
 }
 
 // StatisticsOptions selects the topics of [Broker.TopicStatistics].

@@ -19,7 +19,7 @@ export const COMMENTS: Record<string, string> = {
   'TopicsOptions.Internal': "includes Kafka's own topics, such as __consumer_offsets.",
   TopicSummary: 'is an entry of the topic list.',
   TopicDetails: 'describes a topic and its partitions.',
-  PartitionDetails: 'describes a partition. Its leader and its offsets are nil if it has no leader.',
+  PartitionDetails: 'describes a partition. Its leader and its offsets are nil if they are unknown.',
   StatisticsOptions: 'selects the topics of [Broker.TopicStatistics].',
   TopicStatistics: 'holds the size and the health of a topic.',
   'TopicStatistics.EndOffsetSum': 'is nil if an end offset is unknown. Records and Bytes are then too low.',

@@ -51,7 +51,9 @@ export function defineTopics(topics: Command, select: Select): void {
     .description('show the partitions, offsets and settings of topics')
     .action((names: string[]) =>
       selectEach(names, async ({ session, output }, topic) => {
-        const details = await topicDetails(session.client, topic, (located) => reachableLogRanges(session, located));
+        const details = await topicDetails(session.client, topic, (located, omitsEnd) =>
+          reachableLogRanges(session, located, omitsEnd),
+        );
         const lines = description(details, output);
         if (output.isTerminal) return output.result(details, topic === names[0] ? lines : ['', ...lines]);
         await output.result(details, names.length === 1 ? lines : lines.map((line) => `${topic}\t${line}`));

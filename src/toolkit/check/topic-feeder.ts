@@ -1,6 +1,7 @@
 /** Writes the service's input to its topics. */
 
 import { partitionName } from '../client/admin/phrases.ts';
+import { topicWithOffsets } from '../client/admin/topics.ts';
 import { placeName } from '../client/delivery/ledger.ts';
 import type { Place } from '../client/delivery/record-path.ts';
 import type { EncodedRecord } from '../client/records/encoded-record.ts';
@@ -71,9 +72,9 @@ export class TopicFeeder implements Feeder {
         ...(keySchema !== undefined && keyFormat === undefined && { keySchema }),
         ...(valueSchema !== undefined && { valueSchema }),
       };
-      const { partitions } = await backend('describeTopic', { topic });
+      const { partitions } = await topicWithOffsets(session, topic);
       for (const { partition, endOffset } of partitions)
-        this.endOffsets.set(partitionName({ topic, partition }), endOffset ?? 0);
+        this.endOffsets.set(partitionName({ topic, partition }), endOffset!);
       const target = {
         topic,
         partitions: partitions.map(({ partition }) => partition),

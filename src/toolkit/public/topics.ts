@@ -22,7 +22,9 @@ export interface PartitionDetails {
   readonly leader: number | null;
   readonly replicas: readonly number[];
   readonly isr: readonly number[];
+  /** `null` if the end offset is unknown. */
   readonly startOffset: number | null;
+  /** `null` if it is unknown: there is no leader, or a new one has withheld it for two seconds, as below `min.insync.replicas`. */
   readonly endOffset: number | null;
 }
 

@@ -2,7 +2,7 @@
 import { groupedBy } from '../../../base/grouped-by.ts';
 import { counted, quoted } from '../../../base/phrases.ts';
 import type { TopicPartition } from '../../../base/topic-partition.ts';
-import { errorName } from '../../../wire/errors.ts';
+import { type ErrorName, errorName } from '../../../wire/errors.ts';
 import { listOffsetsRequest, listOffsetsResponse } from '../../../wire/schema/list-offsets.ts';
 import { TestkitError } from '../../public/errors.ts';
 import type { ClusterClient, TopicMetadata } from '../cluster-client.ts';
@@ -86,6 +86,9 @@ export async function sendListOffsets(
   });
 }
 
+/** Decides whether a partition with this error is left out of a result. Otherwise the whole lookup fails. */
+export type OmitsPartition = (error: ErrorName) => boolean;
+
 /**
  * Returns the first offset at or after a timestamp, by partition name. The result omits a partition that has no leader,
  * or no record that is recent enough.
@@ -95,6 +98,7 @@ export async function offsetsAt(
   partitions: readonly LocatedPartition[],
   timestamp: number,
   isolation: keyof typeof ISOLATION_LEVELS = 'read_uncommitted',
+  omits?: OmitsPartition,
 ): Promise<Map<string, number>> {
   const offsets = new Map<string, number>();
   const requests = [...groupedBy(partitions, ({ leader }) => leader)].map(async ([leader, led]) => {
@@ -102,6 +106,7 @@ export async function offsetsAt(
     for (const { located, errorCode, offset } of await sendListOffsets(client, leader, led, { timestamp, isolation })) {
       const name = partitionName(located);
       if (errorCode !== 0) {
+        if (omits?.(errorName(errorCode))) continue;
         throw partitionError(`read the offsets of ${name} from broker ${leader}`, errorName(errorCode));
       }
       if (offset >= 0) offsets.set(name, offset);
@@ -115,10 +120,11 @@ export async function offsetsAt(
 export async function logRanges(
   client: ClusterClient,
   partitions: readonly LocatedPartition[],
+  omitsEnd?: OmitsPartition,
 ): Promise<Map<string, LogRange>> {
   // The start is read first, so that it cannot have passed the end that is read.
   const starts = await offsetsAt(client, partitions, EARLIEST);
-  const ends = await offsetsAt(client, partitions, LATEST);
+  const ends = await offsetsAt(client, partitions, LATEST, 'read_uncommitted', omitsEnd);
   return new Map([...ends].map(([name, endOffset]) => [name, { startOffset: starts.get(name) ?? 0, endOffset }]));
 }
 

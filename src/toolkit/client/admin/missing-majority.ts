@@ -8,7 +8,7 @@ import { metadataRequest, metadataResponse } from '../../../wire/schema/metadata
 import type { ClientSession } from '../client-session.ts';
 import type { ClusterClient } from '../cluster-client.ts';
 import { isRetriable } from '../request-errors.ts';
-import { type LocatedPartition, type LogRange, logRanges } from './log-offsets.ts';
+import { type LocatedPartition, type LogRange, logRanges, type OmitsPartition } from './log-offsets.ts';
 
 /** This is longer than an election takes. */
 export const CONTROLLER_WAIT_MS = 5000;
@@ -53,10 +53,11 @@ export function lacksActiveController(client: ClusterClient): Promise<boolean> {
 export async function reachableLogRanges(
   { client, warn }: ClientSession,
   partitions: readonly LocatedPartition[],
+  omitsEnd: OmitsPartition,
 ): Promise<Map<string, LogRange>> {
   const failures: unknown[] = [];
   const requests = [...groupedBy(partitions, ({ leader }) => leader).values()].map((led) =>
-    logRanges(client, led).catch((error: unknown) => {
+    logRanges(client, led, omitsEnd).catch((error: unknown) => {
       if (!isRetriable(error)) throw error;
       failures.push(error);
       return [];

@@ -16,9 +16,9 @@ import type { TopicDetails, TopicSummary } from '../../public/topics.ts';
 import { suggestion } from '../checked-input.ts';
 import type { ClientSession } from '../client-session.ts';
 import type { ClusterClient, TopicMetadata } from '../cluster-client.ts';
-import { assertSuccess } from '../request-errors.ts';
+import { assertSuccess, requestError } from '../request-errors.ts';
 import { assertTopicName } from '../topic-names.ts';
-import { type LocatedPartition, logRanges, partitionsOf } from './log-offsets.ts';
+import { type LocatedPartition, logRanges, type OmitsPartition, partitionsOf } from './log-offsets.ts';
 import { partitionName } from './phrases.ts';
 import { pollUntil } from './polling.ts';
 import { assertNotInternal, assertUnprotected } from './protected-topics.ts';
@@ -26,6 +26,9 @@ import { deletionProblem, leadersProblem } from './topic-readiness.ts';
 
 const CONTROLLER_TIMEOUT_MS = 15_000;
 const PROPAGATION_TIMEOUT_MS = 30_000;
+const END_OFFSET_WAIT_MS = 2000;
+/** Before version 5, ListOffsets returns the second error in place of the first. */
+const END_OFFSET_UNAVAILABLE: readonly ErrorName[] = ['OFFSET_NOT_AVAILABLE', 'LEADER_NOT_AVAILABLE'];
 const INT32_MAX = 0x7fff_ffff;
 const BROKER_DEFAULT = -1;
 const TOPIC_RESOURCE = 2;
@@ -43,18 +46,37 @@ export async function listTopics(
 }
 
 export function describeTopic({ client }: ClientSession, input: Input<'describeTopic'>): Promise<TopicDetails> {
-  return topicDetails(client, input.topic, (located) => logRanges(client, located));
+  return topicDetails(client, input.topic, (located, omitsEnd) => logRanges(client, located, omitsEnd));
+}
+
+/** Describes a topic for a caller that acts on its offsets. It waits for all of them, and fails if one stays unknown. */
+export function topicWithOffsets({ client }: ClientSession, name: string): Promise<TopicDetails> {
+  return topicDetails(client, name, async (located) => {
+    const leaderless = located.find(({ leader }) => leader === null);
+    if (leaderless === undefined) return logRanges(client, located);
+    throw requestError(`read the offsets of ${partitionName(leaderless)}`, 'LEADER_NOT_AVAILABLE');
+  });
 }
 
 export function topicDetails(
   client: ClusterClient,
   name: string,
-  rangesOf: (located: readonly LocatedPartition[]) => ReturnType<typeof logRanges>,
+  rangesOf: (located: readonly LocatedPartition[], omitsEnd: OmitsPartition) => ReturnType<typeof logRanges>,
 ): Promise<TopicDetails> {
+  // A new leader withholds its end offset until its high watermark has caught up (KIP-207), which never happens below
+  // min.insync.replicas. The wait begins at the first refusal, so that a slow failover does not use it up.
+  let firstRefusalMs: number | undefined;
+  const omitsEnd: OmitsPartition = (error) => {
+    if (!END_OFFSET_UNAVAILABLE.includes(error)) return false;
+    const nowMs = client.waits.clock.monotonicMs();
+    firstRefusalMs ??= nowMs;
+    return nowMs - firstRefusalMs >= END_OFFSET_WAIT_MS;
+  };
+
   return client.retrying(async () => {
     const topic = await client.topic(name);
     const located = partitionsOf(topic);
-    const [ranges, configs] = await Promise.all([rangesOf(located), configsOf(client, name)]);
+    const [ranges, configs] = await Promise.all([rangesOf(located, omitsEnd), configsOf(client, name)]);
     const partitions = topic.partitions.map(({ replicaNodes, isrNodes }, index) => {
       const { partition, leader } = located[index]!;
       const range = ranges.get(partitionName(located[index]!)) ?? { startOffset: null, endOffset: null };

@@ -286,8 +286,15 @@ export const TYPES = {
       },
       replicas: { type: 'array', items: { type: 'integer' } },
       isr: { type: 'array', items: { type: 'integer' } },
-      startOffset: { anyOf: [{ type: 'integer' }, { type: 'null' }] },
-      endOffset: { anyOf: [{ type: 'integer' }, { type: 'null' }] },
+      startOffset: {
+        anyOf: [{ type: 'integer' }, { type: 'null' }],
+        description: '`null` if the end offset is unknown.',
+      },
+      endOffset: {
+        anyOf: [{ type: 'integer' }, { type: 'null' }],
+        description:
+          '`null` if it is unknown: there is no leader, or a new one has withheld it for two seconds, as below `min.insync.replicas`.',
+      },
     },
     required: ['partition', 'leader', 'replicas', 'isr', 'startOffset', 'endOffset'],
   },

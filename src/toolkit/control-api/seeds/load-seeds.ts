@@ -13,7 +13,7 @@ import { operand, ottlaClient, render, shellFor, wording } from '../../../base/s
 import { formatEndpoint } from '../../../config/listeners.ts';
 import { pollUntil } from '../../client/admin/polling.ts';
 import { leadersProblem } from '../../client/admin/topic-readiness.ts';
-import { createTopic, deleteTopic, describeTopic } from '../../client/admin/topics.ts';
+import { createTopic, deleteTopic, topicWithOffsets } from '../../client/admin/topics.ts';
 import type { ClientSession } from '../../client/client-session.ts';
 import { Producer, type TopicRecords } from '../../client/records/producer.ts';
 import { readTopic } from '../../client/records/read-topic.ts';
@@ -145,7 +145,7 @@ export async function readyTopic(session: ClientSession, topic: string): Promise
     timeoutMs: LEADERS_TIMEOUT_MS,
     check: () => leadersProblem(session.client, topic),
   });
-  return describeTopic(session, { topic });
+  return topicWithOffsets(session, topic);
 }
 
 /** The topic is created again, because DeleteRecords refuses compacted topics and does not return to offset 0. */

@@ -114,7 +114,11 @@ class PartitionDetails:
     replicas: list[int]
     isr: list[int]
     start_offset: int | None
+    """`None` if the end offset is unknown."""
     end_offset: int | None
+    """`None` if it is unknown: there is no leader, or a new one has withheld it for two seconds, as below
+    `min.insync.replicas`.
+    """
 
 
 @dataclasses.dataclass(frozen=True)
