@@ -54,7 +54,8 @@ export interface SimulationResult {
     readonly abortedTransactions: number;
     /** The transactions of hanging producers that the coordinator aborted by itself. */
     readonly timedOutTransactions: number;
-    readonly requestsThatCameTwice: number;
+    /** Outages duplicate no request. */
+    readonly requestsThatCameTwice?: number;
     readonly groupGenerations: number;
     readonly voterChanges: number;
     /** The acknowledged records that a severe outage left only in saved files. */
@@ -437,7 +438,7 @@ class World {
         committedTransactions: countOf('committed'),
         abortedTransactions: countOf('aborted'),
         timedOutTransactions: this.#timedOutCount,
-        requestsThatCameTwice: this.#network.duplicateCount,
+        ...(this.#outages === null ? { requestsThatCameTwice: this.#network.duplicateCount } : {}),
         groupGenerations: this.#watch.generationCount,
         voterChanges: this.#watch.voterChanges,
         ...(this.#shares?.counts ?? NO_SHARE_COUNTS),
