@@ -88,6 +88,7 @@ export function produceHandler(services: ProduceServices): Handler<typeof produc
       }
 
       const { connection } = context;
+      connection.producesWithoutAcks = received.acks === 0;
       const request = withoutRepeats(received, context.apiVersion);
       const entries = entriesOf(request, context, services.metadata);
       if (entries.refused !== null) {

@@ -435,8 +435,14 @@ export class Connection implements SlowReader {
       this.#pending[this.#pending.length - 1]!.isProduce &&
       this.#pending.length < PIPELINED_REQUESTS_MAX &&
       this.#pendingBytes + frame.length <= PIPELINED_BYTES_MAX &&
-      this.#clock.monotonicMs() - this.#pending[0]!.sinceMs < PIPELINE_AGE_MS_MAX
+      !this.#isPipelineTooOld()
     );
+  }
+
+  /** A producer with acks=0 resends nothing. It gets no duplicates, and would lose the requests that wait at a stop. */
+  #isPipelineTooOld(): boolean {
+    if (this.peer.producesWithoutAcks === true) return false;
+    return this.#clock.monotonicMs() - this.#pending[0]!.sinceMs >= PIPELINE_AGE_MS_MAX;
   }
 
   #handle(frame: Buffer): void {

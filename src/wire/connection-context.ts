@@ -49,6 +49,8 @@ export interface ConnectionContext {
   requestTimes?: SocketTimes | null;
   /** True once the client has closed its side. Requests that it sent before may still be handled. */
   hasClientLeft?: boolean;
+  /** Whether the latest Produce request had acks=0. */
+  producesWithoutAcks?: boolean;
   /** Whether a request is waiting for the response to an earlier one. */
   hasQueuedRequest?: boolean;
   /** Called when that becomes true. A follower's waiting fetch sets it. */
