@@ -5,6 +5,7 @@ import type { Logger } from '../base/logger.ts';
 import type { Random } from '../base/random.ts';
 import type { TopicPartition } from '../base/topic-partition.ts';
 import type { FileSystem, RenameMode } from '../io/file-system.ts';
+import type { FolderSyncs } from './directory/folder-syncs.ts';
 import type { PendingRemovals } from './directory/pending-removals.ts';
 import type { TailBudget } from './log-tail.ts';
 import type { OpenFiles } from './segment/open-files.ts';
@@ -20,6 +21,7 @@ export interface LogEnvironment {
   readonly logger: Logger;
   readonly files: OpenFiles;
   readonly pendingRemovals: PendingRemovals;
+  readonly folderSyncs: FolderSyncs;
   readonly tailBudget: TailBudget;
   readonly tailCacheBytesMaxPerLog: number;
   readonly writes: SegmentWrites;

@@ -48,6 +48,7 @@ import { DirectoryLoader, type ScanContext } from './directory-loader.ts';
 import { DirectorySpace } from './directory-space.ts';
 import type { CreateLogOptions, DirectoryHealth, FoundLog, LogDirectoryOptions } from './directory-types.ts';
 import { FolderChanges } from './folder-changes.ts';
+import { FolderSyncs } from './folder-syncs.ts';
 import { IdleSyncs } from './idle-syncs.ts';
 import { LockFence } from './lock-fence.ts';
 import { PendingRemovals } from './pending-removals.ts';
@@ -139,6 +140,7 @@ export class LogDirectory {
       logger: options.logger,
       files: this.#files,
       pendingRemovals: this.#pendingRemovals,
+      folderSyncs: new FolderSyncs(),
       tailBudget: new TailBudget(options.tailCacheBytesMax),
       tailCacheBytesMaxPerLog: options.tailCacheBytesMaxPerLog,
       writes,

@@ -83,12 +83,11 @@ export function deleteSegmentsBefore(log: LogState, offset: Offset): number {
 
 /**
  * The checkpoint keeps the log start offset until the folder is synced, and meanwhile a start would empty a folder that was
- * restored from an older copy. A log may never become idle, so the sync begins at once.
+ * restored from an older copy. A log may never become idle, so the sync does not wait for that.
  */
 function finishDeletion(log: LogState, paths: readonly string[]): void {
   log.environment.pendingRemovals.removeFilesLater(paths, log.config.fileDeleteDelayMs);
-  if (paths.length === 0 || log.offline) return;
-  log.writer.sync({ isBackground: true }).catch(() => {}); // The writer has already reported the error.
+  if (paths.length > 0) log.environment.folderSyncs.add(log);
 }
 
 /**

@@ -127,3 +127,31 @@ test.each([
   for (const [name, content] of scene.olderCopy) disk.writeFile(`${FOLDER}/${name}`, content);
   expect(await readValues((await openLog(disk, CONFIG)).log)).toEqual(['a']);
 });
+
+test('folders that lose a segment together are synced one at a time, and their records stay deleted meanwhile', async () => {
+  const disk = new SimulatedDisk();
+  const { directory, log } = await openLog(disk, CONFIG);
+  const create = (partition: number) =>
+    directory.createLog({ topic: 't', partition, topicId: log.topicId, config: log.config });
+  const logs = [create(1), create(2), create(3), log];
+  for (const each of logs) {
+    for (const value of ['a', 'b', 'c']) await append(each, batchOf([value]));
+    await each.flush();
+  }
+  const inFlight: (() => void)[] = [];
+  disk.syncDirectoryAsync = async (path) => {
+    if (path !== '/data') await new Promise<void>((resolve) => inFlight.push(resolve));
+    disk.syncDirectory(path);
+  };
+
+  for (const each of logs) each.deleteSegmentsBefore(2);
+  for (const _ of logs) {
+    await allSettled();
+    directory.checkpoint();
+    await expectToStayDeleted(disk);
+    expect(inFlight).toHaveLength(1);
+    inFlight.pop()!();
+  }
+  await allSettled();
+  expect(logs.filter((each) => each.isFolderUnsynced)).toEqual([]);
+});
