@@ -1,13 +1,15 @@
 /** Decides who serves an HTTP connection to a broker's port. The HTTP server is created for the first one. */
 
 import type { IncomingMessage } from 'node:http';
+import { ALLOWED_HOSTS_SETTING } from '../net/host-header.ts';
 import type { HttpService } from '../net/http-connection.ts';
-import { loginDenied } from '../net/refusal-events.ts';
+import { hostRefused, loginDenied } from '../net/refusal-events.ts';
 import { errorResponse } from '../toolkit/control-api/http/error-responses.ts';
 import { ListenerAccess } from '../toolkit/control-api/http/listener-access.ts';
 import { RequestHandler } from '../toolkit/control-api/http/request-handler.ts';
 import type { TestkitNode } from '../toolkit/control-api/link/cluster-links.ts';
 import { newRegistryHandler } from '../toolkit/control-api/registry/http-handler.ts';
+import { reportingRefusedHosts } from '../toolkit/http/guards.ts';
 import { type ExchangeHandler, HttpServer } from '../toolkit/http/http-server.ts';
 import { OidcHandler } from '../toolkit/http/oidc-handler.ts';
 import { HttpError, rawErrorResponse } from '../toolkit/http/responses.ts';
@@ -62,20 +64,28 @@ export function httpServices(context: NodeContext, testkit: () => TestkitNode): 
 function newServers({ config, addresses, sasl, clusterId }: NodeContext, node: TestkitNode): Servers {
   const hostNames = [...addresses.advertised.map(({ host }) => host), ...config.httpHostNames];
   const access = new ListenerAccess(node, (name) => sasl.listener(name));
-  const api = new RequestHandler({ node, clusterId, hostNames, access });
-  const registry = newRegistryHandler(node, { access, hostNames: [...hostNames, ...config.registryHostNames] });
+  const reporting = (handler: ExchangeHandler): ExchangeHandler =>
+    reportingRefusedHosts(handler, (host, peer) => node.events.report(hostRefused(peer, host, ALLOWED_HOSTS_SETTING)));
+  const api = reporting(new RequestHandler({ node, clusterId, hostNames, access }));
+  const registry = reporting(
+    newRegistryHandler(node, { access, hostNames: [...hostNames, ...config.registryHostNames] }),
+  );
+
   const refusal = (message: string): ExchangeHandler => ({
     serve: () => Promise.reject(new TestkitError('OTTLA_NOT_ENABLED', message)),
     errorResponse: (error) => api.errorResponse(error),
   });
   const oidc = ({ url = '' }: IncomingMessage): ExchangeHandler | null => {
     if (!OIDC_PATH.test(url)) return null;
-    return new OidcHandler({
-      hostNames: new Set(hostNames.map((name) => name.toLowerCase())),
-      sasl: (name) => sasl.listener(name),
-      onRefusal: (peer, cause) => node.events.report(loginDenied(peer, cause)),
-    });
+    return reporting(
+      new OidcHandler({
+        hostNames: new Set(hostNames.map((name) => name.toLowerCase())),
+        sasl: (name) => sasl.listener(name),
+        onRefusal: (peer, cause) => node.events.report(loginDenied(peer, cause)),
+      }),
+    );
   };
+
   return {
     both: new HttpServer(api, node.timer, (request) => oidc(request) ?? (isRegistryPath(request) ? registry : api)),
     registryOnListener: new HttpServer(

@@ -2,13 +2,16 @@
 import { setMaxListeners } from 'node:events';
 import { hostname } from 'node:os';
 import { isatty } from 'node:tty';
+import { EventLog } from '../../base/event-log.ts';
 import { quoted } from '../../base/phrases.ts';
 import { printable } from '../../base/printable.ts';
 import { sleep } from '../../base/sleep.ts';
 import { systemClock as clock, systemTimer as timer } from '../../base/system.ts';
 import { formatEndpoint, isLoopback, isWildcardAddress } from '../../config/listeners.ts';
+import { hostRefused } from '../../net/refusal-events.ts';
 import { ALL_PERMISSIONS } from '../../security/authorization/permissions.ts';
 import { type BrokerAddress, ClusterClient } from '../../toolkit/client/cluster-client.ts';
+import { reportingRefusedHosts } from '../../toolkit/http/guards.ts';
 import { TestkitError } from '../../toolkit/public/errors.ts';
 import { RegistryHandler } from '../../toolkit/schema-registry/http/registry-handler.ts';
 import { RegistryError } from '../../toolkit/schema-registry/registry-error.ts';
@@ -94,10 +97,14 @@ export async function serveRegistry(
         call: (request) => registry.call(request, interrupted),
       }),
     });
-    const handler = siteHandler(routes, {
+    const site = siteHandler(routes, {
       ...options,
       allowedHosts: [advertise, ...options.listeners.map((each) => each.host), ...options.allowedHosts],
     });
+    const events = new EventLog({ logger, clock, timer });
+    const handler = reportingRefusedHosts(site, (name, peer) =>
+      events.report(hostRefused(peer, name, '--allowed-hosts')),
+    );
 
     // The port opens only now, because scripts take an open port for a working registry.
     http = await openRegistryPort(options.listeners, { handler, logger });

@@ -8,7 +8,7 @@ import { systemTimer } from '../../base/system.ts';
 import { refusalText } from '../../local/start/refusals.ts';
 import { ALL_PERMISSIONS } from '../../security/authorization/permissions.ts';
 import { type Explainer, findingLines } from '../../toolkit/client/admin/failure-findings.ts';
-import { isProblem } from '../../toolkit/control-api/events/severity.ts';
+import { isProblem, mostSevere } from '../../toolkit/control-api/events/severity.ts';
 import { injectedErrors } from '../../toolkit/control-api/explain/injected-errors.ts';
 import type { Backend } from '../../toolkit/public/operations.ts';
 import type { RunCommand } from '../command-line.ts';
@@ -102,14 +102,14 @@ function unusedWarning({ ignoredPort, ignoredListeners, httpUrl }: TemporaryBrok
 async function reportProblems(backend: Backend): Promise<string[]> {
   const problems = (await backend('events', {})).events.filter(isProblem);
   if (problems.length === 0) return [];
-  const lines = problems
-    .slice(-PROBLEMS_MAX)
+  const listed = mostSevere(problems, PROBLEMS_MAX);
+  const lines = listed
     // The broker is about to end, so a pasted command would change another one.
     .map((event) => ({ ...event, message: suggestionOf(event)?.summary ?? event.message }))
     .map(({ kind, message, count }) => printable(`  ${kind}: ${message}${count > 1 ? ` (${count} times)` : ''}`));
-  const part = problems.length > lines.length ? ` (the last ${lines.length} of ${problems.length})` : '';
+  const part = problems.length > lines.length ? ` (${lines.length} of ${problems.length})` : '';
   report([`the command failed, and the broker saw these problems${part}:`, ...lines].join('\n'));
-  return problems.slice(-PROBLEMS_MAX).map(({ kind }) => kind);
+  return listed.map(({ kind }) => kind);
 }
 
 /** This does not use `explain`, which may run out of time after a large test suite. */

@@ -1,7 +1,7 @@
 /** Puts the result of a check together, with the evidence that belongs to its verdict. */
 import { errorMessage } from '../../base/error-text.ts';
 import { counted } from '../../base/phrases.ts';
-import { isProblem } from '../control-api/events/severity.ts';
+import { isProblem, mostSevere } from '../control-api/events/severity.ts';
 import { misdirected, unreachable } from './dependency.ts';
 import { uncomparedNotes } from './pass.ts';
 import { findingLinesOf } from './stuck-service.ts';
@@ -70,7 +70,8 @@ async function brokerNotes(
   const showsEvents = !hasWorked && cause !== 'broker-unavailable' && cause !== 'slow-handler';
   const events = showsEvents ? (await trial.cluster.backend('events', {})).events : [];
   // The check itself removes the members of dead processes.
-  const problems = events.filter((each) => isProblem(each) && each.details['cause'] !== 'chaos').slice(-PROBLEMS_MAX);
+  const unintended = events.filter((each) => isProblem(each) && each.details['cause'] !== 'chaos');
+  const problems = mostSevere(unintended, PROBLEMS_MAX);
   const notes = problems.map(({ message }) => `The broker saw: ${message}`);
   if (cause === 'partial' || cause === 'experiment-missed') return notes;
   const omitted = [String(cause), ...problems.map(({ kind }) => kind)];

@@ -5,6 +5,8 @@
 import type { IncomingMessage } from 'node:http';
 import { quoted } from '../../base/phrases.ts';
 import { ALLOWED_HOSTS_SETTING, hostNameOf, isOwnHost } from '../../net/host-header.ts';
+import type { ConnectionContext } from '../../wire/connection-context.ts';
+import type { ExchangeHandler } from './http-server.ts';
 import { HttpError } from './responses.ts';
 
 export interface Site {
@@ -15,6 +17,30 @@ export interface Site {
 
 const FORWARDER_ADVICE = "A forwarder, such as a reverse proxy, must pass on the browser's Host header with its port.";
 
+export class RefusedHostError extends HttpError {
+  readonly host: string;
+
+  constructor(host: string, message: string) {
+    super(403, 'OTTLA_NOT_AUTHORIZED', message);
+    this.host = host;
+  }
+}
+
+/** Many clients print only the status of a response, so the server must report a refused host name itself. */
+export function reportingRefusedHosts(
+  handler: ExchangeHandler,
+  report: (host: string, peer: ConnectionContext) => void,
+): ExchangeHandler {
+  return {
+    errorResponse: (error) => handler.errorResponse(error),
+    serve: (exchange) =>
+      handler.serve(exchange).catch((error: unknown) => {
+        if (error instanceof RefusedHostError) report(error.host, exchange.peer);
+        throw error;
+      }),
+  };
+}
+
 /** Throws an HttpError unless the request comes from a program, or from a page that this broker served. */
 export function assertSameSite({ headers, method }: IncomingMessage, { scheme, hostNames }: Site): void {
   const host = headers.host?.toLowerCase() ?? '';
@@ -23,7 +49,8 @@ export function assertSameSite({ headers, method }: IncomingMessage, { scheme, h
     throw new HttpError(400, 'OTTLA_INVALID_ARGUMENT', 'The request needs a Host header, such as "localhost:9092".');
   }
   if (!isOwnHost(name, hostNames)) {
-    throw forbidden(
+    throw new RefusedHostError(
+      name,
       `The host name ${quoted(name)} is not accepted, to guard against DNS rebinding. Use localhost or an IP address ` +
         `in the URL or the Host header, add the name to ${ALLOWED_HOSTS_SETTING}, or advertise it with --advertise ` +
         `or advertised.listeners. ${FORWARDER_ADVICE}`,

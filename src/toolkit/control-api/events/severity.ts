@@ -52,3 +52,10 @@ export function severityOf({ kind, details }: KafkaEvent): Severity {
 export function isProblem(event: KafkaEvent): boolean {
   return severityOf(event) !== 'neutral' && event.clientId !== OWN_CLIENT_ID;
 }
+
+/** Cuts a list to `countMax` events, in their order. It drops warnings before rejections, and older events first. */
+export function mostSevere(events: readonly KafkaEvent[], countMax: number): KafkaEvent[] {
+  const rank = (event: KafkaEvent): number => Number(severityOf(event) === 'bad');
+  const kept = new Set(events.toSorted((a, b) => rank(a) - rank(b)).slice(-countMax));
+  return events.filter((event) => kept.has(event));
+}

@@ -1,9 +1,8 @@
 /** Decides which host names and web pages may use a standalone registry, which has no login to keep a page out. */
 import type { IncomingMessage } from 'node:http';
 import { quoted } from '../../../base/phrases.ts';
-import { assertSameSite } from '../../http/guards.ts';
+import { assertSameSite, RefusedHostError } from '../../http/guards.ts';
 import type { ExchangeHandler } from '../../http/http-server.ts';
-import { HttpError } from '../../http/responses.ts';
 
 export interface SiteRules {
   /** The names that are accepted in the Host header, besides the private ones. `*` stands for all. */
@@ -41,9 +40,8 @@ export function siteHandler(inner: ExchangeHandler, rules: SiteRules): ExchangeH
 function acceptedHost({ headers }: IncomingMessage, { allowedHosts }: SiteRules): string {
   const name = (headers.host ?? '').toLowerCase().replace(/:\d+$/, '');
   if (name === '' || PRIVATE_HOST.test(name) || has(allowedHosts, name)) return name;
-  throw new HttpError(
-    403,
-    'OTTLA_NOT_AUTHORIZED',
+  throw new RefusedHostError(
+    name,
     `The host name ${quoted(name)} is not accepted, to guard against DNS rebinding. Add it to --allowed-hosts, ` +
       'or to SCHEMA_REGISTRY_OTTLA_ALLOWED_HOSTS in the image.',
   );
