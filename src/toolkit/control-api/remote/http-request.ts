@@ -64,7 +64,8 @@ export function sendHttp(
   const waitsForContinue = body !== undefined && target.isForeign !== true;
 
   return new Promise((resolve) => {
-    const request = unmockedRequest(tls !== undefined, {
+    const newRequest = target.isForeign === true ? foreignRequest : unmockedRequest;
+    const request = newRequest(tls !== undefined, {
       ...address,
       method,
       path,
@@ -149,6 +150,15 @@ export function sendHttp(
 }
 
 /**
+ * A foreign server may be reachable only through a proxy, which a preloaded module installs by wrapping `request` or by
+ * replacing the global agent. For `agent: false`, Node.js would construct the replacement's class without its arguments.
+ */
+function foreignRequest(isSecure: boolean, options: RequestOptions): ClientRequest {
+  const { request, globalAgent, Agent } = process.getBuiltinModule(isSecure ? 'node:https' : 'node:http');
+  return request({ ...options, agent: globalAgent.constructor === Agent ? false : globalAgent });
+}
+
+/**
  * nock and msw replace `request` and `ClientRequest` in `node:http`, often before Ottla is imported, and then refuse or
  * stall these calls. The module that defines the class still has the original.
  */
@@ -167,6 +177,8 @@ function headersOf({ login, token, isForeign = false }: HttpTarget, { body }: Ht
     ...(!isForeign && { host: 'localhost' }),
     [OWN_CALL_HEADER]: 'true',
     accept: 'application/json',
+    // A proxy's agent might otherwise keep the connection.
+    connection: 'close',
     ...(token && { authorization: `Bearer ${token}` }),
     ...(login && { authorization: `Basic ${Buffer.from(`${login.username}:${login.password}`).toString('base64')}` }),
     ...(body !== undefined && {
