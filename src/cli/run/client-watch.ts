@@ -1,5 +1,6 @@
 /** Notices whether another process has connected to any port of this one, with any protocol. */
 import { subscribe } from 'node:diagnostics_channel';
+import type { IncomingMessage } from 'node:http';
 import type { Socket } from 'node:net';
 import { type ClientMessage, clientChannel } from '../../net/client-channel.ts';
 import { TLS_SOCKET_CHANNEL } from '../../net/node-socket.ts';
@@ -36,7 +37,7 @@ export function watchForClients(): () => Usage {
   clientChannel.subscribe((message) => {
     const { peer, request, lacksTls } = message as ClientMessage;
     const agent = request?.headers['user-agent'];
-    if (request?.url?.split('?')[0] === '/' && request.headers.accept?.startsWith('text/html')) browsers.add(agent);
+    if (request !== undefined && opensConsole(request)) browsers.add(agent);
     if (lacksTls || (request !== undefined && !browsers.has(agent))) requesting.add(peer.clientPort);
     else if (request === undefined) {
       noteKafkaClients();
@@ -51,4 +52,11 @@ export function watchForClients(): () => Usage {
     if ([...(hasBrowser ? requesting : accepted)].some((port) => !own.has(port))) return 'client';
     return hasBrowser ? 'console' : 'none';
   };
+}
+
+/** Java's HttpURLConnection also prefers HTML, and programs often give it a browser's User-Agent, but it lists no XHTML. */
+function opensConsole({ url = '', headers: { accept = '', 'user-agent': agent = '' } }: IncomingMessage): boolean {
+  return (
+    url.split('?')[0] === '/' && agent.startsWith('Mozilla/') && /^text\/html($|, ?application\/xhtml)/.test(accept)
+  );
 }
