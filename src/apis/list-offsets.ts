@@ -35,7 +35,7 @@ export interface ListOffsetsServices {
   readonly partitions: Pick<HostedPartitions, 'listOffset'>;
   /** The event-loop time budget for handling requests. A request for thousands of partitions is time-sliced. */
   readonly timeBudget: SliceBudget;
-  readonly fetchNotes?: Pick<FetchNotes, 'listedEnd'>;
+  readonly fetchNotes?: Pick<FetchNotes, 'listed'>;
   readonly habits?: Pick<ClientHabits, 'habitOf'>;
 }
 
@@ -99,9 +99,8 @@ export function listOffsetsHandler(
           ignoresHoles,
           leaderOnly: replicaId !== debuggingReplicaId,
         });
-        if (timestamp === latestTimestamp && !(result instanceof Promise)) {
-          services.fetchNotes?.listedEnd(context, topic, partitionIndex, result.offset);
-        }
+        const isEnd = timestamp === latestTimestamp && !(result instanceof Promise);
+        services.fetchNotes?.listed(context, topic, partitionIndex, isEnd ? result.offset : null);
         return result;
       };
       return respond(respondInSteps(request, listed, { apiVersion, permissions }), services.timeBudget);

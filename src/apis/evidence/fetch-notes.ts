@@ -50,6 +50,8 @@ export class Read {
   /** The end of the log, if it asked for that and then jumped there. */
   latestOffset = -1;
   latestMs = 0;
+  /** Whether its client had asked for the end of the log, and for no other offset, before the first fetch. */
+  listedOnlyEnd = false;
   outOfRangeOffset = -1;
   outOfRangeMs = 0;
 
@@ -70,6 +72,8 @@ export class FetchNotes {
   reads: Read[] = [];
   #byConnection = new WeakMap<ConnectionFate, Map<string, Map<number, Read>>>();
   readonly #listedEnds = new Map<string, Offset[]>();
+  /** For each reader, the connection that last listed an offset, and whether that has only ever asked for the end. */
+  readonly #listings = new Map<string, { readonly fate: ConnectionFate; readonly isOnlyEnd: boolean }>();
   #sweptMs = 0;
 
   clear(nowMs: number): void {
@@ -77,14 +81,22 @@ export class FetchNotes {
     this.reads = [];
     this.#byConnection = new WeakMap();
     this.#listedEnds.clear();
+    this.#listings.clear();
   }
 
-  listedEnd(context: RequestContext, topic: string, partition: number, offset: Offset): void {
+  /** `endOffset` is null if the client asked for another offset than the end. */
+  listed(context: RequestContext, topic: string, partition: number, endOffset: Offset | null): void {
     const topicId = this.image().topicsByName.get(topic)?.topicId;
-    if (topicId === undefined || offset <= 0 || !isNoted(context)) return;
+    if (topicId === undefined || !isNoted(context)) return;
     const key = readerKey(notedClient(context), topicId, partition);
+    const fate = context.connection.fate!;
+    const earlier = this.#listings.get(key);
+    const isOnlyEnd = endOffset !== null && (earlier?.fate !== fate || earlier.isOnlyEnd);
+    addBounded(this.#listings, key, { fate, isOnlyEnd }, READS_MAX);
+
+    if (endOffset === null || endOffset <= 0) return;
     const ends = this.#listedEnds.get(key) ?? addBounded(this.#listedEnds, key, [], READS_MAX);
-    if (ends.push(offset) > LISTED_ENDS_MAX) ends.shift();
+    if (ends.push(endOffset) > LISTED_ENDS_MAX) ends.shift();
   }
 
   /** The partitions must exist. Returns their notes, for `noteResults`. */
@@ -129,6 +141,7 @@ export class FetchNotes {
       if (this.reads.length >= READS_MAX) return undefined;
     }
     const read = new Read(context, topicId, partition);
+    read.listedOnlyEnd = this.#listings.get(readerKey(read.client, topicId, partition))?.isOnlyEnd === true;
     const topics = this.#byConnection.get(read.fate) ?? new Map<string, Map<number, Read>>();
     this.#byConnection.set(read.fate, topics.set(topicId, (topics.get(topicId) ?? new Map()).set(partition, read)));
     this.reads.push(read);

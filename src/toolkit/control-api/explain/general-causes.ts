@@ -6,6 +6,7 @@ import type { KafkaEvent } from '../../public/events.ts';
 import type { Finding, FindingCause } from '../../public/explain.ts';
 import { mayIgnoreOffsets } from '../advice/libraries.ts';
 import type { OptionalCodec } from '../advice/remedies.ts';
+import { identity } from './attribution.ts';
 import { keepsMembersOut } from './broker-causes.ts';
 import { openUntilMs } from './evidence.ts';
 import { endedLikeJob, isFinishedTool, isOfTool } from './finished-clients.ts';
@@ -104,9 +105,13 @@ export function* noMembers(subject: GroupCase, earlier: readonly Finding[]): Ite
 
 function ignoresOffsets({ lastRun, library }: GroupCase, { topic, claims, possibleReads }: PartitionCase): boolean {
   if (!mayIgnoreOffsets(library) || claims.some(({ foundMs }) => foundMs > 0)) return false;
-  // A start at the end of an empty log leaves no trace, except that nothing was delivered.
-  const mayBeAtEnd = possibleReads.some(({ latestMs, deliveredMs }) => latestMs > 0 || deliveredMs === 0);
-  return mayBeAtEnd && lastRun.some(({ heldTopics }) => heldTopics.includes(topic));
+  // Both ends of an empty log are the same offset, so only the client's request shows which one it chose.
+  const atEnd = possibleReads.filter((read) => read.listedOnlyEnd && (read.latestMs > 0 || read.deliveredMs === 0));
+  return lastRun.some(
+    ({ client, firstMs, heldTopics }) =>
+      heldTopics.includes(topic) &&
+      atEnd.some((read) => identity(read.client) === identity(client) && read.lastMs >= firstMs),
+  );
 }
 
 /** A consumer that crashes at a record leaves no other trace, until it has been restarted several times. */
