@@ -13,11 +13,18 @@ import { readEvents, WATCH_MS, watchEvents } from './node-events.ts';
 const CALL_TIMEOUT_MS = 10_000;
 /** The shortest time between two reads of one call, so that a flood of events that do not match costs little. */
 const READ_INTERVAL_MS = 25;
+/** No event is this far ahead of any broker's clock, so a call with such a `since` asks only for a cursor. */
+const FAR_FUTURE_MS = 86_400_000;
+/** The fixtures take a cursor before each test, so a broker that hangs must not delay that call. */
+const CURSOR_TIMEOUT_MS = 50;
 
 export async function clusterEvents(session: Session, input: Input<'events'>): Promise<EventPage> {
   const { after = '', waitMs = 0, limit = null, ...filter } = input;
   const { clock, signal } = session;
   const cursor = parseCursor(after);
+  if (after === '' && waitMs === 0 && Number(filter.since ?? 0) > clock.nowMs() + FAR_FUTURE_MS)
+    return currentCursor(session, filter);
+
   const deadlineMs = clock.monotonicMs() + waitMs;
   let dropped = false;
   for (;;) {
@@ -32,6 +39,15 @@ export async function clusterEvents(session: Session, input: Input<'events'>): P
   }
 }
 
+/** Returns a page without events. For a broker that does not respond at once, its cursor has the time instead. */
+async function currentCursor(session: Session, filter: EventFilter): Promise<EventPage> {
+  const cursor: Cursor = { positions: new Map(), sinceMs: session.clock.nowMs() };
+  const memberIds = session.cluster.memberIds().filter((nodeId) => (filter.nodeId ?? nodeId) === nodeId);
+  await Promise.race([readPage(session, cursor, filter, null), pause(session, CURSOR_TIMEOUT_MS)]);
+  const unreachable = memberIds.filter((nodeId) => !cursor.positions.has(nodeId));
+  return { events: [], cursor: cursorText(cursor), dropped: false, unreachable };
+}
+
 /** Advances `cursor` past the events that it reads. A broker that cannot be reached keeps its position. */
 async function readPage(
   { cluster, caller }: Session,
@@ -43,9 +59,11 @@ async function readPage(
   let dropped = false;
   const read = async (nodeId: number): Promise<readonly KafkaEvent[]> => {
     try {
-      const after = cursor.get(nodeId) ?? null;
-      const page = await cluster.call(nodeId, readEvents, { caller, filter, after, limit }, CALL_TIMEOUT_MS);
-      cursor.set(nodeId, page.position);
+      const after = cursor.positions.get(nodeId) ?? null;
+      const since = Math.max(Number(filter.since ?? 0), after === null ? cursor.sinceMs : 0);
+      const args = { caller, filter: { ...filter, since }, after, limit };
+      const page = await cluster.call(nodeId, readEvents, args, CALL_TIMEOUT_MS);
+      cursor.positions.set(nodeId, page.position);
       dropped ||= page.dropped;
       return page.events;
     } catch (error) {
@@ -71,7 +89,7 @@ async function untilChanged(
     resolve = done;
   });
   for (const nodeId of cluster.brokerIds()) {
-    const position = cursor.get(nodeId);
+    const position = cursor.positions.get(nodeId);
     if (position !== undefined && !unreachable.includes(nodeId))
       void watches.of(cluster, nodeId, position).then(resolve);
   }

@@ -9,7 +9,11 @@ export interface Position {
   readonly sequence: number;
 }
 
-export type Cursor = Map<number, Position>;
+export interface Cursor {
+  readonly positions: Map<number, Position>;
+  /** The events of a broker without a position begin at this time. The fixtures of other languages also write this part. */
+  sinceMs: number;
+}
 
 const CURSOR_LENGTH_MAX = 10_000;
 
@@ -17,20 +21,22 @@ export function positionText(nodeId: number, { incarnation, sequence }: Position
   return `${nodeId}-${incarnation}-${sequence}`;
 }
 
-export function cursorText(cursor: Cursor): string {
-  return [...cursor].map(([nodeId, position]) => positionText(nodeId, position)).join('_');
+export function cursorText({ positions, sinceMs }: Cursor): string {
+  const parts = [...positions].map(([nodeId, position]) => positionText(nodeId, position));
+  return (sinceMs > 0 ? [...parts, `t${sinceMs}`] : parts).join('_');
 }
 
 /** An empty text is the cursor before all events. */
 export function parseCursor(text: string): Cursor {
-  const cursor: Cursor = new Map();
+  const cursor: Cursor = { positions: new Map(), sinceMs: 0 };
   for (const part of text === '' ? [] : text.slice(0, CURSOR_LENGTH_MAX).split('_')) {
-    const match = /^(\d{1,10})-([0-9a-z]{1,16})-(\d{1,15})$/.exec(part);
+    const match = /^(?:(\d{1,10})-([0-9a-z]{1,16})-(\d{1,15})|t(\d{1,15}))$/.exec(part);
     if (match === null || text.length > CURSOR_LENGTH_MAX) {
       const message = `after must be the cursor that an earlier call returned, not ${quoted(text)}.`;
       throw new TestkitError('OTTLA_INVALID_ARGUMENT', message);
     }
-    cursor.set(Number(match[1]), { incarnation: match[2]!, sequence: Number(match[3]) });
+    if (match[4] !== undefined) cursor.sinceMs = Number(match[4]);
+    else cursor.positions.set(Number(match[1]), { incarnation: match[2]!, sequence: Number(match[3]) });
   }
   return cursor;
 }
