@@ -15,6 +15,8 @@ const (
 	cursorTimeout   = 2 * time.Second
 	eventsTimeout   = 30 * time.Second
 	explainTimeout  = 5 * time.Second
+	// A call for the events after this time returns only a cursor, and does not wait for a broker that hangs.
+	farFutureMs = 1e14
 )
 
 // Start starts a broker for one test, and stops it when the test and its subtests have ended. If the test has failed, the
@@ -70,13 +72,14 @@ func (b *Broker) For(t testing.TB) *Kafka {
 }
 
 // eventCursor marks the start of a test in the broker's order of events, because the test's clock may be fake. A broker that
-// does not respond must not fail or stall the test, and the empty cursor precedes all events.
+// does not respond must not fail or stall the test, so the cursor then has the test's own time.
 func (b *Broker) eventCursor() string {
+	byTime := fmt.Sprintf("t%d", time.Now().UnixMilli())
 	ctx, cancel := context.WithTimeout(context.Background(), cursorTimeout)
 	defer cancel()
-	page, err := b.Events(ctx, EventFilter{Limit: 1})
+	page, err := b.Events(ctx, EventFilter{Since: time.UnixMilli(farFutureMs)})
 	if err != nil {
-		return ""
+		return byTime
 	}
 	return page.Cursor
 }

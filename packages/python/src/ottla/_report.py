@@ -2,6 +2,7 @@
 
 import contextlib
 import threading
+import time
 from collections.abc import Callable
 from datetime import datetime
 
@@ -13,11 +14,18 @@ from .models import Event, FaultStatus
 _EVENTS_MAX = 50
 _CURSOR_TIMEOUT_SECONDS = 2
 _EXPLAIN_TIMEOUT_SECONDS = 5
+# A call for the events after this time returns only a cursor, and does not wait for a broker that hangs.
+_FAR_FUTURE_MS = 10**14
 
 
 def event_cursor(broker: Broker) -> str | None:
     """Marks the start of a test in the broker's order of events, because the test may have faked its clock."""
-    return _attempt(lambda: broker.event_page(limit=1).cursor, _CURSOR_TIMEOUT_SECONDS) or None
+    return _attempt(lambda: broker.event_page(since=_FAR_FUTURE_MS).cursor, _CURSOR_TIMEOUT_SECONDS) or None
+
+
+def mark_test_start(broker: Broker) -> str:
+    """If the broker that serves the calls gives no cursor, one with the test's own time still omits earlier events."""
+    return event_cursor(broker) or f"t{time.time_ns() // 1_000_000}"
 
 
 def report_sections(broker: Broker, after: str | None) -> list[tuple[str, str]]:

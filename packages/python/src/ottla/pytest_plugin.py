@@ -11,13 +11,13 @@ from ._broker import AsyncBroker, Broker
 from ._control.base import DEFAULT_TIMEOUT_SECONDS
 from ._options import NewTopic, topic_list
 from ._pool import BrokerPool
-from ._report import event_cursor, report_sections
+from ._report import mark_test_start, report_sections
 
 _RESET_DEFAULTS = {"delete_topics": True, "keep_topics": (), "reset_schemas": False}
 _OPTION_NAMES = [*inspect.signature(Broker.start).parameters, *_RESET_DEFAULTS]
 _BROKER = pytest.StashKey[Broker]()
 # For each broker that `ottla_session` has returned, the event cursor at the start of the current test.
-_CURSORS = pytest.StashKey[WeakKeyDictionary[Broker, str | None]]()
+_CURSORS = pytest.StashKey[WeakKeyDictionary[Broker, str]]()
 
 
 def pytest_addoption(parser: pytest.Parser) -> None:
@@ -79,7 +79,7 @@ def pytest_runtest_setup(item: pytest.Item) -> None:
     # The events of the test's fixtures count too, so it is not yet known which broker it will get.
     if "ottla_session" in getattr(item, "fixturenames", ()):
         cursors = item.config.stash[_CURSORS]
-        cursors.update({broker: event_cursor(broker) for broker in cursors})
+        cursors.update({broker: mark_test_start(broker) for broker in cursors})
 
 
 @pytest.hookimpl(hookwrapper=True)
@@ -89,7 +89,7 @@ def pytest_fixture_setup(fixturedef: Any, request: pytest.FixtureRequest) -> Gen
     broker = outcome.get_result() if fixturedef.argname == "ottla_session" and outcome.excinfo is None else None
     cursors = request.config.stash[_CURSORS]
     if isinstance(broker, Broker) and broker not in cursors:
-        cursors[broker] = event_cursor(broker)
+        cursors[broker] = mark_test_start(broker)
 
 
 @pytest.hookimpl(hookwrapper=True)
