@@ -59,8 +59,10 @@ export const listenTcp: Listen = async ({ host, port, backlog }, events) => {
   // Another server may listen on the wildcard address with the same port. On Linux, binding a specific address then
   // fails. Other systems allow the bind, so without this check the new listener would take over that server's clients.
   if (process.platform !== 'linux' && isLoopback && port !== 0 && (await isServed(host, port))) {
+    // The error has the fields of Node's own, by which callers find the port's holder and the way out.
     throw Object.assign(new Error(`address already in use ${host}:${port}`), {
       code: 'EADDRINUSE',
+      syscall: 'listen',
       address: host,
       port,
     });

@@ -2,8 +2,8 @@
 import { writeFileSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { join } from 'node:path';
-import { expect, onTestFinished, test } from 'vitest';
-import { repositoryPath, run, temporaryFolder } from '../../support/processes.ts';
+import { describe, expect, onTestFinished, test } from 'vitest';
+import { freePortRow, repositoryPath, run, temporaryFolder } from '../../support/processes.ts';
 
 const bundle = join(repositoryPath, 'dist/bundle');
 const cli = join(bundle, 'main.cjs');
@@ -27,6 +27,8 @@ const NO_INTERFACES = throwing("require('os').networkInterfaces", 'ERR_SYSTEM_ER
 const NO_PROCESS = throwing("require('child_process').ChildProcess.prototype.spawn", 'EPERM', 'spawn');
 const NO_LISTENING = emitting("require('net').Server.prototype.listen", 'EPERM', 'listen');
 const NO_CONNECTING = emitting("require('net').Socket.prototype.connect", 'EPERM', 'connect', 'destroy(error)');
+/** Windows has no SIGABRT, so Node.js aborts there with this exit code. */
+const ABORT = process.platform === 'win32' ? 'process.exit(134)' : "process.kill(process.pid, 'SIGABRT')";
 /** Node.js reports this as ENOENT if the call is recursive. */
 const READ_ONLY = `require('fs').mkdirSync = (path, options) => {
   if (options?.recursive && require('fs').existsSync(path)) return;
@@ -59,9 +61,9 @@ test.each([
   ['a folder that a flag names', NO_FOLDER, ['--data-dir', 'own'], /--ephemeral in place of --data-dir/],
   [
     "a member's threads",
-    "if (process.send) process.kill(process.pid, 'SIGABRT')",
+    `if (process.send) ${ABORT}`,
     CLUSTER,
-    process.platform === 'win32' ? /did not start/ : /ulimit -u/,
+    process.platform === 'win32' ? /did not start: exit code 134/ : /ulimit -u/,
   ],
   ['a rename', NO_RENAME, [], FLAGS],
   ['a folder of log.dirs', NO_FOLDER, ['--override', 'log.dirs=logs'], /another folder with log\.dirs/],
@@ -128,13 +130,36 @@ test('Broker.start names the option for an address that this machine lacks', asy
   expect(message).not.toContain('--');
 });
 
-test('a port that another program has keeps its code, and gets a way out', async () => {
-  const server = createServer();
-  await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
-  onTestFinished(() => void server.close());
-  const { port } = server.address() as { port: number };
-  expect(await rejectionOf('', { port, ephemeral: true })).toMatchObject({
-    code: 'OTTLA_PORT_IN_USE',
-    message: expect.stringContaining('choose another port'),
+/** Outside Linux, Ottla itself refuses a port that is served, so the error is not the kernel's. */
+describe.each([
+  ['this system', ''],
+  [
+    'a system other than Linux',
+    "if (process.platform === 'linux') Object.defineProperty(process, 'platform', { value: 'darwin' });",
+  ],
+])('on %s, a port that another program has', (_, preload) => {
+  async function takenPort(): Promise<number> {
+    const server = createServer((socket) => socket.destroy());
+    const port = await freePortRow(2);
+    await new Promise<void>((resolve) => server.listen(port, '127.0.0.1', resolve));
+    onTestFinished(() => void server.close());
+    return port;
+  }
+
+  test.each([{}, { brokers: 2 }])('keeps its code, and gets a way out with %j', async (options) => {
+    expect(await rejectionOf(preload, { port: await takenPort(), ephemeral: true, ...options })).toMatchObject({
+      code: 'OTTLA_PORT_IN_USE',
+      message: expect.stringContaining('choose another port'),
+    });
   });
+
+  test.each(['--port', '--brokers 2 --port', '--detach --port', '--port 0 --registry-port', '--port 0 --metrics-port'])(
+    'gets a way out with %s',
+    async (flags) => {
+      const args = [cli, '--ephemeral', ...flags.split(' '), String(await takenPort())];
+      const { exitCode, stderr } = await refused(preload, args);
+      expect(stderr).toContain('Port 0 picks a free one');
+      expect(exitCode).toBe(1);
+    },
+  );
 });
