@@ -137,6 +137,9 @@ describe('brokers that log in only to the controllers', () => {
   });
 
   test('pass a stored ACL for 127.0.0.1 after SIGKILL and after a restart', async () => {
+    // On Windows, only the name shows that a killed broker's lock is from this machine, and a rename needs a reboot.
+    if (process.platform === 'win32') vi.stubEnv('TEST_MACHINE_NAME', 'laptop');
+    onTestFinished(() => void vi.unstubAllEnvs());
     const cluster = await startProcesses(...Object.entries(config).flatMap((entry) => ['--override', entry.join('=')]));
     const acls = (line: string) =>
       run(process.execPath, [ottlaMainPath(), 'acls', ...line.split(' '), '--bootstrap', cluster.bootstrap]);
