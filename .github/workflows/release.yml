@@ -134,7 +134,11 @@ jobs:
           # If the lookup fails for a version that exists, npm refuses to publish it again.
           published=$(npm view "ottla@$version" dist.integrity) || published=
           if [ -z "$published" ]; then
-            npm publish "$tarball" --access public
+            # Only at this level does npm print why its token exchange was refused.
+            npm publish "$tarball" --access public --loglevel verbose || {
+              echo 'The publication failed. See "If npm refuses the workflow" in docs/internals/workflows.md.'
+              exit 1
+            }
           elif [ "$published" != "sha512-$(openssl dgst -sha512 -binary "$tarball" | base64 -w0)" ]; then
             echo "npm has $version from another build. Release a new version."
             exit 1
