@@ -40,6 +40,7 @@ export const OWNERS = {
   'test/compat/maven-bundle.test.ts': 'platforms',
   'test/compat/old-clients/': 'client-libraries',
   'test/compat/packages/': 'packages',
+  'test/compat/platforms/windows-suite.test.ts': 'wine',
   'test/compat/platforms/': 'platforms',
   'test/compat/readme/migrating.test.ts': 'mixed-clusters',
   'test/compat/readme/': 'manual',
