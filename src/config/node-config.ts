@@ -110,6 +110,8 @@ export class NodeConfig extends BrokerSettings {
   readonly advertisedControllerListeners: readonly Listener[];
   /** If false, a node with the developer profile advertises the address that the client connected to. */
   readonly advertisedListenersConfigured: boolean;
+  /** Whether a front end chose the host of the broker listeners, and not the user. */
+  readonly hasDefaultHost: boolean;
   readonly controllerListenerNames: readonly string[];
   readonly securityProtocols: ReadonlyMap<string, SecurityProtocol>;
   readonly interBrokerListenerName: string;
@@ -183,6 +185,7 @@ export class NodeConfig extends BrokerSettings {
     this.profile = profile;
     this.notes = findings.notes;
     this.clientListenerName = composed.clientListenerName;
+    this.hasDefaultHost = composed.hasDefaultHost;
     this.clusterId = composed.clusterId;
     this.topics = composed.topics;
     this.logLevel = String(resolve(ottlaConfigs, 'ottla.log.level', this.settings).value).toUpperCase();

@@ -66,7 +66,7 @@ export interface BrokerOptions {
    */
   readonly port?: number;
   /**
-   * The address to listen on. Defaults to `127.0.0.1`, and for `ottla start` to `::1` as well.
+   * The address to listen on. Defaults to `127.0.0.1` and `::1`.
    */
   readonly host?: string;
   /**

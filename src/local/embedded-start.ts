@@ -100,6 +100,7 @@ export async function startCluster(
       firstId: plan.cluster!.firstId,
       port,
       host,
+      hasDefaultHost: plan.hasDefaultHost,
       dataDir: directory,
       found: foundByMembers(plan),
       releaseVersion: plan.releaseVersion,

@@ -58,6 +58,7 @@ export interface LocalClusterOptions {
   /** The first broker's port; the others use the ports after it. With 0, each broker gets a free port. */
   readonly port: number;
   readonly host: string;
+  readonly hasDefaultHost?: boolean | undefined;
   /** Null keeps all data in memory. */
   readonly dataDir: string | null;
   readonly found?: FoundSources | undefined;
@@ -303,6 +304,7 @@ export class LocalCluster implements BrokerControl {
     return loadConfig({
       flags,
       overrides: settings,
+      hasDefaultHost: this.#options.hasDefaultHost,
       shortcutsVariable: this.#shortcutsVariable,
       found: this.#options.found,
       securityFlags: security.flags,

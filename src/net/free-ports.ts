@@ -41,7 +41,7 @@ export class FreePorts {
       }
       const port = this.#range.first + 2 * this.#random.nextInt(this.#range.count / 2);
       if (except.includes(port) || except.includes(port + 1)) continue;
-      if (await this.reserve(port)) ports.push(port);
+      if ((await this.reserve(port)) && !(await isTakenOnIpv6(port))) ports.push(port);
     }
     return ports;
   }
@@ -95,11 +95,19 @@ export async function isFree(port: number): Promise<boolean> {
   return true;
 }
 
+/** A broker also listens on ::1, where clients of `localhost` would otherwise reach another program. */
+async function isTakenOnIpv6(port: number): Promise<boolean> {
+  const server = await listenOn(port, '::1');
+  if (server instanceof Error) return (server as NodeJS.ErrnoException).code === 'EADDRINUSE';
+  await new Promise((resolve) => server.close(resolve));
+  return false;
+}
+
 /** Listens on the port, or returns why it cannot be bound. The server does not keep the process alive. */
-function listenOn(port: number): Promise<Server | Error> {
+function listenOn(port: number, host = '127.0.0.1'): Promise<Server | Error> {
   return new Promise((resolve) => {
     const server = createServer((socket) => socket.destroy()).unref();
     server.once('error', resolve);
-    server.listen(port, '127.0.0.1', () => resolve(server));
+    server.listen(port, host, () => resolve(server));
   });
 }

@@ -276,7 +276,13 @@ export class SocketServer {
         if (listener.hasLoopbackAlias) {
           const alias = await this.#listen(listener, { host: '::1', port }, connected).catch((error: unknown) => {
             if (wantedPort === 0 && attempt < FREE_PORT_ATTEMPTS && isInUse(error)) throw error;
-            this.#options.logger.debug(`listener ${listener.name}: skipping ::1`, { error: errorMessage(error) });
+            const { logger } = this.#options;
+            if (isInUse(error)) {
+              logger.warn(
+                `another program listens on [::1]:${port}, so clients of localhost may reach it instead; stop it, or use 127.0.0.1`,
+                { listener: listener.name },
+              );
+            } else logger.debug(`listener ${listener.name}: skipping ::1`, { error: errorMessage(error) });
             return null;
           });
           if (alias !== null) servers.push(alias);

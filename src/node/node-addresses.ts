@@ -4,7 +4,7 @@ import type { Logger } from '../base/logger.ts';
 import { usesSasl, usesTls } from '../config/listener-protocols.ts';
 import { ListenerSettings } from '../config/listener-settings.ts';
 import { formatEndpoint, isWildcardAddress, type Listener } from '../config/listeners.ts';
-import type { NodeConfig } from '../config/node-config.ts';
+import type { BoundListener as ListenerToBind, NodeConfig } from '../config/node-config.ts';
 import { INLINE_KEYTAB_OPTION, loginModuleSetting } from '../config/sources/login-module-text.ts';
 import type { ListenerImage } from '../metadata/metadata-image.ts';
 import type { BoundListener } from '../net/socket-server.ts';
@@ -64,15 +64,22 @@ export class NodeAddresses {
     return this.#config.profile === 'developer' && !this.#config.advertisedListenersConfigured && !this.#hasOwnKeytab;
   }
 
-  /** The broker listeners to bind. One with TLS may send its clients to `localhost`, which many resolve to ::1 first. */
-  get brokerListeners(): NodeConfig['listeners'] {
-    const { listeners, brokerListeners } = this.#config;
-    return brokerListeners.map((listener) => {
-      const { host, port, securityProtocol } = listener;
-      const mayAdvertiseLocalhost = host === '0.0.0.0' && usesTls(securityProtocol) && this.advertisesDialledAddress;
-      const sharesPort = port !== 0 && listeners.some((other) => other !== listener && other.port === port);
-      return { ...listener, hasLoopbackAlias: mayAdvertiseLocalhost && !sharesPort };
-    });
+  /** Returns the listener to bind. If its clients may dial `localhost`, it also needs ::1, which many try first. */
+  withLoopbackAlias(listener: ListenerToBind): ListenerToBind {
+    const { name, port } = listener;
+    const sharesPort = port !== 0 && this.#config.listeners.some((other) => other.name !== name && other.port === port);
+    return { ...listener, hasLoopbackAlias: this.#needsLoopbackAlias(listener) && !sharesPort };
+  }
+
+  #needsLoopbackAlias({ name, bindAddresses: [address] }: ListenerToBind): boolean {
+    const config = this.#config;
+    const isForClients = !config.controllerListenerNames.includes(name);
+    if (address === '127.0.0.1') return isForClients && config.hasDefaultHost;
+    // Java binds both address families for 0.0.0.0, whereas Node.js binds only IPv4.
+    if (address !== '0.0.0.0') return false;
+    if (isForClients && this.advertisesDialledAddress) return true;
+    const advertised = isForClients ? config.advertisedBrokerListeners : config.advertisedControllerListeners;
+    return advertised.some((each) => each.name === name && each.host.toLowerCase() === 'localhost');
   }
 
   dialledHostRule(): MetadataView['dialledHost'] {

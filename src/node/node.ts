@@ -200,15 +200,16 @@ export class Node {
     await monitoring.start();
     started.push({ name: 'monitoring port', stop: () => monitoring.stop() });
 
+    const aliased = addresses.withLoopbackAlias.bind(addresses);
     const controllerGate = new DispatchGate();
-    const controllerServer = this.#newServer(config.controllerListeners, controllerGate);
+    const controllerServer = this.#newServer(config.controllerListeners.map(aliased), controllerGate);
     addresses.bound(await controllerServer.bind());
     const brokerGate = new DispatchGate();
     const http = httpServices(context, () => this.testkit);
-    const brokerServer = this.#newServer(addresses.brokerListeners, brokerGate, http.ofListeners);
+    const brokerServer = this.#newServer(config.brokerListeners.map(aliased), brokerGate, http.ofListeners);
     addresses.bound(await brokerServer.reserve());
     const registryPort =
-      config.registryListener && new RegistryPort(context, config.registryListener, http.ofRegistryPort);
+      config.registryListener && new RegistryPort(context, aliased(config.registryListener), http.ofRegistryPort);
     this.#registryPort = registryPort;
     await registryPort?.run('reserve');
 

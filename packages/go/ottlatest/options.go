@@ -71,7 +71,7 @@ func Config(name string, value any) Option {
 // Port listens on a fixed port. The further brokers of a cluster use the ports after it.
 func Port(port int) Option { return func(o *launchOptions) { o.broker.Port = port } }
 
-// Host listens on this address instead of 127.0.0.1.
+// Host listens on this address instead of 127.0.0.1 and ::1.
 func Host(host string) Option { return func(o *launchOptions) { o.broker.Host = host } }
 
 // DataDir keeps the data in a directory, where it survives the broker. Advance is then not available, and Reset needs the

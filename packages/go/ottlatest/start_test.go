@@ -26,6 +26,18 @@ func TestParallelStartsAreIndependent(t *testing.T) {
 	}
 }
 
+func TestABrokerListensOnBothLoopbackAddresses(t *testing.T) {
+	t.Parallel()
+	probe, err := net.Listen("tcp", "[::1]:0")
+	if err != nil {
+		t.Skip("This machine lacks ::1.")
+	}
+	probe.Close()
+	host, port, _ := net.SplitHostPort(Start(t).BootstrapServers())
+	equal(t, host, "127.0.0.1")
+	must(net.Dial("tcp", net.JoinHostPort("::1", port))).Close()
+}
+
 func TestCleanupStopsTheBroker(t *testing.T) {
 	var broker *Broker
 	t.Run("user", func(t *testing.T) {

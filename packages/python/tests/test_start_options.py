@@ -25,6 +25,17 @@ def send_with_every_client(broker):
     assert [record.text() for record in broker.records("orders")] == ["confluent-kafka", "kafka-python", "aiokafka"]
 
 
+def test_a_broker_listens_on_both_loopback_addresses(ottla):
+    try:
+        socket.create_server(("::1", 0), family=socket.AF_INET6).close()
+    except OSError:
+        # The machine lacks ::1, and a skipped test would fail the run of this suite.
+        return
+    host, port = ottla.bootstrap_servers.split(":")
+    assert host == "127.0.0.1"
+    socket.create_connection(("::1", int(port))).close()
+
+
 def test_the_client_configs_without_security(ottla):
     ottla.create_topic("orders")
     send_with_every_client(ottla)

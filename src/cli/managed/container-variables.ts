@@ -44,10 +44,11 @@ export function withContainerVariables(options: GivenOptions, logger: Logger): G
     const advice = likely === null ? 'Remove the variable.' : `Did you mean ${spelledLike(given.get(name), likely)}?`;
     findings.problem(`Kafka has no setting '${name}'. ${advice}`, [name]);
   }
+  const secured = securedListeners(options, given, findings);
   const config = {
     'ottla.log.level': image.logLevel ?? undefined,
     ...Object.fromEntries(settings),
-    ...securedListeners(options, given, findings),
+    ...secured,
     ...Object.fromEntries(entries.filter((entry) => !isVariable(entry))),
   };
   findings.throwProblems(() => []);
@@ -55,7 +56,13 @@ export function withContainerVariables(options: GivenOptions, logger: Logger): G
   const topics = image.topics
     .filter(({ name }) => !options.topics?.some((topic) => topic.name === name))
     .map(givenTopic);
-  return { ...options, config, ...(topics.length > 0 && { topics: [...(options.topics ?? []), ...topics] }) };
+  const hasUserAddress = options.host !== undefined || options.config?.['listeners'] !== undefined;
+  return {
+    ...options,
+    config,
+    ...('listeners' in secured && !hasUserAddress && { hasDefaultHost: true }),
+    ...(topics.length > 0 && { topics: [...(options.topics ?? []), ...topics] }),
+  };
 }
 
 /** Returns the variables that name files in the container, further listeners or a cluster of containers. */

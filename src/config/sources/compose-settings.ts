@@ -70,6 +70,8 @@ export interface NodeConfigSources {
   readonly membership?: Membership;
   /** Whether the node belongs to `ottla start` without `--managed`, and so not to a test. */
   readonly isStandalone?: boolean;
+  /** Whether a front end chose the listeners' host, because the user gave neither a host nor listeners. */
+  readonly hasDefaultHost?: boolean | undefined;
   /** Omit this to skip the directory checks, as for an ephemeral broker. */
   readonly isFormatted?: IsFormatted | undefined;
   /**
@@ -101,6 +103,7 @@ export interface ComposedSettings {
   readonly clientListenerName: string | null;
   /** Whether `--host` was given. */
   readonly hasHostFlag: boolean;
+  readonly hasDefaultHost: boolean;
   readonly clusterId: string | undefined;
   readonly topics: readonly StartTopic[];
   readonly registryVariables: RegistryVariables;
@@ -177,6 +180,7 @@ export function composeSettings(sources: NodeConfigSources): ComposedSettings {
     zooKeeperSettings,
     clientListenerName,
     hasHostFlag,
+    hasDefaultHost: sources.hasDefaultHost ?? false,
     clusterId,
     topics,
     registryVariables,

@@ -9,8 +9,8 @@ export interface FrontEnd {
    */
   readonly syntax: 'flags' | 'options';
   /**
-   * A standalone broker reads the `KAFKA_*` variables, which elsewhere belong to the application under test. It also
-   * listens on ::1, each broker of a cluster is a process, and `brokers: 1` is a single broker, with Kafka's layout.
+   * A standalone broker reads the `KAFKA_*` variables, which elsewhere belong to the application under test. Its host
+   * is `localhost`, each broker of a cluster is a process, and `brokers: 1` is a single broker, with Kafka's layout.
    */
   readonly isStandalone?: boolean;
   /** A fatal error ends the process, and an ephemeral broker writes files for its clients. */

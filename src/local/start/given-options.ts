@@ -24,6 +24,8 @@ export interface GivenOptions extends Omit<BrokerOptions, 'topics' | 'from'> {
   /** The project files in the current folder, if the user named none. */
   readonly foundProjects?: readonly string[];
   readonly advertise?: Endpoint;
+  /** Whether the listeners are on 127.0.0.1 only because the user gave neither a host nor listeners. */
+  readonly hasDefaultHost?: boolean;
   readonly logLevel?: string;
   readonly format?: boolean;
   readonly http?: boolean;

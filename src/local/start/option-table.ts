@@ -26,7 +26,7 @@ const CALLBACK_TYPES = ['authorizer', 'policies', 'logger'] as const;
 export type DataType =
   keyof typeof PLAIN_TYPES | 'paths' | 'texts' | 'settings' | 'topics' | 'schemas' | 'snapshot' | 'users' | 'acls';
 type FlagType = 'endpoint' | 'logLevel' | 'chaos' | 'schemaFiles' | 'seeds' | 'partitioner';
-export type OptionName = Exclude<keyof GivenOptions, 'propertiesFile' | 'foundProjects'>;
+export type OptionName = Exclude<keyof GivenOptions, 'propertiesFile' | 'foundProjects' | 'hasDefaultHost'>;
 
 export interface StartOption {
   readonly type: DataType | FlagType | (typeof CALLBACK_TYPES)[number];
@@ -68,7 +68,7 @@ export const START_OPTIONS: Readonly<Record<OptionName, StartOption>> = {
     type: 'host',
     flag: ['--host <address>', 'address to listen on'],
     startHelpSuffix: ' (default 127.0.0.1 and ::1)',
-    description: 'The address to listen on. Defaults to `127.0.0.1`, and for `ottla start` to `::1` as well.',
+    description: 'The address to listen on. Defaults to `127.0.0.1` and `::1`.',
   },
   advertise: {
     type: 'endpoint',

@@ -54,6 +54,7 @@ export function sourcesOf(plan: StartPlan): NodeConfigSources {
     overrides,
     found: plan.found,
     isStandalone,
+    hasDefaultHost: plan.hasDefaultHost,
     providerAccess,
     isFormatted: plan.ephemeral ? undefined : isFormatted,
     ...(cluster && { clusterSize: cluster.count }),

@@ -76,8 +76,9 @@ function resolved(
   // Tests that were written for Kafka's or Spring's embedded cluster name broker 0.
   const firstId = isCluster && settings.get('node.id') === '0' && settings.delete('node.id') ? 0 : 1;
   const hasListeners = options.propertiesFile !== undefined || settings.has('listeners');
+  const needsHost = !hasListeners && !frontEnd.isStandalone && options.host === undefined;
   const plan = {
-    ...(!hasListeners && !frontEnd.isStandalone && { host: '127.0.0.1' }),
+    ...(needsHost && { host: '127.0.0.1', hasDefaultHost: true }),
     ...(!hasListeners && frontEnd.port !== undefined && { port: frontEnd.port }),
     ...options,
     ...context,

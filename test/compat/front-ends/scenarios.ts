@@ -6,6 +6,7 @@ import { join } from 'node:path';
 import { expect, vi } from 'vitest';
 import type { RemoteBroker } from '../../../src/index.ts';
 import type { OptionName } from '../../../src/local/start/option-table.ts';
+import { hasIpv6 } from '../../support/ipv6.ts';
 import { freePortRow } from '../../support/processes.ts';
 import type { FrontEndName, Options, Started } from './drivers.ts';
 
@@ -154,6 +155,14 @@ export const SCENARIOS: Record<string, Scenario> = {
       expect(metrics.includes(true)).toBe(applies('metricsPort'));
       expect(existsSync(join(folder, 'stored'))).toBe(applies('dataDir'));
       expect(await kafka.describeCluster()).toMatchObject({ emulatedRelease: '3.9' });
+    },
+  },
+  'no host': {
+    options: { port, registryPort },
+    // The image's driver gives a host, because the default there is the wildcard address.
+    only: ['start', 'start --brokers', 'run', 'check', '--managed', '--options', 'Broker.start', 'fixture'],
+    async verify() {
+      for (const each of [port, registryPort]) expect(await serves(`[::1]:${each}/subjects`)).toBe(hasIpv6);
     },
   },
   'one broker without a registry': {

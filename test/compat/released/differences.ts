@@ -207,6 +207,13 @@ export const DIFFERENCES: readonly Difference[] = [
     reason: "A forwarder that ends TLS gives the console's own page this origin, so refusing it was a wrong result.",
   },
   {
+    file: '23310752:test/integration/security/tls/wildcard-listener.test.ts',
+    test: 'binds only IPv4 with',
+    error: /instead of rejecting|ECONNRESET/,
+    reason:
+      'A listener on 0.0.0.0 that clients reach as localhost also binds ::1, as on Kafka. An upgrade step says so.',
+  },
+  {
     file: '23310752:docs/start/test-frameworks.md, program 2',
     test: 'program 2',
     error: /for 1 record in topic "orders", but found none.*topic ordres was created/s,

@@ -13,8 +13,8 @@ const title = missing === null ? NAME : suiteTitle(NAME, { kind: 'missing', what
 describe.skipIf(missing !== null)(title, { timeout: 900_000 }, () => {
   test.for([
     ['examples/testcontainers', '2', 2, []],
-    [`packages/java/${NAME}/tests`, '1.21', 14, ['-Pboot3']],
-    [`packages/java/${NAME}/tests`, '2', 14, ['-Pboot4']],
+    [`packages/java/${NAME}/tests`, '1.21', 15, ['-Pboot3']],
+    [`packages/java/${NAME}/tests`, '2', 15, ['-Pboot4']],
   ] as const)('%s passes with Testcontainers %s', async ([project, version, count, args]) => {
     const maven = await builtMaven();
     const { path, remove } = temporaryFolder('testcontainers');

@@ -108,7 +108,7 @@ class Broker(ControlApi):
             brokers: Starts a cluster with IDs from 1. Only the brokers of a cluster, even of one, can be killed and
                 restarted.
             port: The port, from which those of a cluster count up. The default is 0, which takes free ports.
-            host: The address to listen on. Defaults to `127.0.0.1`, and for `ottla start` to `::1` as well.
+            host: The address to listen on. Defaults to `127.0.0.1` and `::1`.
             config: Broker settings under their Kafka names, such as `num.partitions`. An unknown name or an invalid
                 value makes the start fail.
             data_dir: Keeps the data in a directory instead of in memory. An empty directory is formatted.

@@ -1,6 +1,6 @@
 // A TLS listener on 0.0.0.0 may send its clients to localhost, which many machines resolve to ::1 first.
 import { once } from 'node:events';
-import { createServer } from 'node:net';
+import { createConnection, createServer } from 'node:net';
 import { connect } from 'node:tls';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { systemRandom } from '../../../../src/base/system.ts';
@@ -110,10 +110,17 @@ describe.runIf(hasIpv6)('a TLS listener on 0.0.0.0 (needs IPv6)', () => {
   test.each([
     { 'advertised.listeners': 'SSL://localhost:0' },
     { listeners: 'PLAINTEXT://0.0.0.0:0', 'inter.broker.listener.name': 'PLAINTEXT' },
-  ])('binds only IPv4 with %j', async (config) => {
+  ])('also binds ::1 with %j', async (config) => {
     const port = await freePort();
     const listeners = (config.listeners ?? 'SSL://0.0.0.0:0').replace(/0$/, String(port));
     await start({ config: { ...config, listeners } });
+    const socket = createConnection(port, '::1');
+    onTestFinished(() => void socket.destroy());
+    await once(socket, 'connect');
+  });
+
+  test('binds only IPv4 if it advertises 127.0.0.1', async () => {
+    const { port } = await start({ config: { 'advertised.listeners': 'SSL://127.0.0.1:0' } });
     await expect(open('::1', port)).rejects.toMatchObject({ code: 'ECONNREFUSED' });
   });
 });

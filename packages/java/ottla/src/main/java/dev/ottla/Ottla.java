@@ -410,7 +410,7 @@ public final class Ottla extends ControlApi implements AutoCloseable {
       return this;
     }
 
-    /** The address to listen on. Defaults to {@code 127.0.0.1}, and for {@code ottla start} to {@code ::1} as well. */
+    /** The address to listen on. Defaults to {@code 127.0.0.1} and {@code ::1}. */
     public Builder host(String host) {
       set("host", host);
       return this;

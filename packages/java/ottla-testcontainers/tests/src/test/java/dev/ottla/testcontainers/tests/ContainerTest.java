@@ -5,9 +5,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.ottla.Ottla;
 import dev.ottla.testcontainers.OttlaContainer;
+import java.io.IOException;
 import java.io.InputStream;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -132,6 +136,32 @@ class ContainerTest {
     try (OttlaContainer old = new OttlaContainer("confluentinc/cp-kafka:5.4.3")) {
       assertThatThrownBy(old::start).hasMessageContainingAll("emulate", "6.2 or later");
       old.withOptions(ottla -> ottla.emulate("2.8")).start();
+    }
+  }
+
+  /** Without ::1 a test returns early, because a skipped test fails the run of this suite. */
+  private static boolean hasIpv6() {
+    try (ServerSocket socket = new ServerSocket(0, 0, InetAddress.getByName("::1"))) {
+      return socket.isBound();
+    } catch (IOException e) {
+      return false;
+    }
+  }
+
+  @Test
+  void listensOnBothLoopbackAddresses() throws Exception {
+    if (!hasIpv6()) {
+      return;
+    }
+    try (OttlaContainer plain = new OttlaContainer(); OttlaContainer secured = new OttlaContainer()
+        .withEnv("KAFKA_LISTENER_SECURITY_PROTOCOL_MAP", "PLAINTEXT:SASL_PLAINTEXT,BROKER:PLAINTEXT")
+        .withEnv("KAFKA_LISTENER_NAME_PLAINTEXT_SASL_ENABLED_MECHANISMS", "PLAIN")
+        .withEnv("KAFKA_LISTENER_NAME_PLAINTEXT_PLAIN_SASL_JAAS_CONFIG", PLAIN + "user_app=\"secret\";")) {
+      for (OttlaContainer kafka : List.of(plain, secured)) {
+        kafka.start();
+        assertThat(kafka.getHost()).isEqualTo("127.0.0.1");
+        new Socket("::1", kafka.getFirstMappedPort()).close();
+      }
     }
   }
 
