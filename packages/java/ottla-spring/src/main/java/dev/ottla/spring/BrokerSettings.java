@@ -16,8 +16,9 @@ import org.springframework.kafka.test.EmbeddedKafkaBroker;
  *
  * @param config the settings of every broker, without {@code listeners}
  * @param listeners the client listeners of a single broker, or one listener for each broker of a cluster
+ * @param hasDefaultListener whether this is a single broker whose properties name no client listener
  */
-record BrokerSettings(Map<String, String> config, List<Listener> listeners) {
+record BrokerSettings(Map<String, String> config, List<Listener> listeners, boolean hasDefaultListener) {
   private static final String PLAINTEXT = "PLAINTEXT";
   private static final String ADVERTISED = "advertised.listeners";
   private static final String PROTOCOL_MAP = "listener.security.protocol.map";
@@ -45,7 +46,8 @@ record BrokerSettings(Map<String, String> config, List<Listener> listeners) {
     List<Listener> advertised = takeClientListeners(config, ADVERTISED, controllers);
     List<Listener> listeners = takeClientListeners(config, "listeners", controllers);
     int legacyPort = takePort(config);
-    if (listeners.isEmpty()) {
+    boolean isDefault = listeners.isEmpty();
+    if (isDefault) {
       boolean isExternal =
           config.getOrDefault(PROTOCOL_MAP, "").contains(EXTERNAL + ":")
               || EXTERNAL.equals(config.get(INTER_BROKER_LISTENER))
@@ -53,7 +55,9 @@ record BrokerSettings(Map<String, String> config, List<Listener> listeners) {
       int port = isAnyFixed(ports) ? ports[0] : legacyPort;
       listeners = List.of(new Listener(isExternal ? EXTERNAL : PLAINTEXT, EmbeddedKafkaBroker.LOOPBACK, port));
     }
-    return ports.length == 1 ? ofOneBroker(config, listeners, advertised) : ofCluster(config, listeners, ports);
+    return ports.length == 1
+        ? ofOneBroker(config, listeners, advertised, isDefault)
+        : ofCluster(config, listeners, ports);
   }
 
   List<Integer> fixedPorts() {
@@ -63,11 +67,12 @@ record BrokerSettings(Map<String, String> config, List<Listener> listeners) {
   BrokerSettings withFreePorts() {
     Map<String, String> rest = new TreeMap<>(config);
     rest.remove(ADVERTISED);
-    return new BrokerSettings(rest, listeners.stream().map(each -> new Listener(each.name(), each.host(), 0)).toList());
+    List<Listener> free = listeners.stream().map(each -> new Listener(each.name(), each.host(), 0)).toList();
+    return new BrokerSettings(rest, free, hasDefaultListener);
   }
 
   private static BrokerSettings ofOneBroker(
-      Map<String, String> config, List<Listener> listeners, List<Listener> advertised) {
+      Map<String, String> config, List<Listener> listeners, List<Listener> advertised, boolean isDefault) {
     // Existing tests name broker 0 in replica assignments and config resources.
     if (!config.containsKey("broker.id")) {
       config.putIfAbsent("node.id", "0");
@@ -81,7 +86,7 @@ record BrokerSettings(Map<String, String> config, List<Listener> listeners) {
     }
     // The first listener becomes the bootstrap address, and Spring's broker reports the one named PLAINTEXT.
     Comparator<Listener> plaintextFirst = Comparator.comparing(listener -> !listener.name().equals(PLAINTEXT));
-    return new BrokerSettings(config, listeners.stream().sorted(plaintextFirst).toList());
+    return new BrokerSettings(config, listeners.stream().sorted(plaintextFirst).toList(), isDefault);
   }
 
   private static BrokerSettings ofCluster(Map<String, String> config, List<Listener> listeners, int[] ports) {
@@ -97,13 +102,13 @@ record BrokerSettings(Map<String, String> config, List<Listener> listeners) {
     }
     config.keySet().removeAll(List.of(PROTOCOL_MAP, INTER_BROKER_LISTENER, "node.id", "broker.id"));
     if (!isAnyFixed(ports) && given.port() == 0) {
-      return new BrokerSettings(config, Collections.nCopies(ports.length, given));
+      return new BrokerSettings(config, Collections.nCopies(ports.length, given), false);
     }
     List<Listener> perBroker =
         IntStream.range(0, ports.length)
             .mapToObj(i -> new Listener(PLAINTEXT, given.host(), isAnyFixed(ports) ? ports[i] : given.port() + i))
             .toList();
-    return new BrokerSettings(config, perBroker);
+    return new BrokerSettings(config, perBroker, false);
   }
 
   private static List<Listener> takeClientListeners(

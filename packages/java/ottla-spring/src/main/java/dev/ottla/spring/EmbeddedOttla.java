@@ -93,7 +93,7 @@ public @interface EmbeddedOttla {
   /** The Kafka release whose feature levels new data gets. */
   String releaseVersion() default "";
 
-  /** The address to listen on. The default is 127.0.0.1. */
+  /** The address to listen on. The default is 127.0.0.1 and ::1. */
   String host() default "";
 
   /** The directory that holds the data. By default the data is in memory. */

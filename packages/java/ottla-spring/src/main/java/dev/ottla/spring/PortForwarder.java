@@ -10,10 +10,9 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import org.springframework.kafka.test.EmbeddedKafkaBroker;
 
 /**
- * Makes a broker reachable on another loopback port. The ports of Ottla's clusters are consecutive or free, whereas a
+ * Makes a broker reachable at another loopback address. The ports of Ottla's clusters are consecutive or free, whereas a
  * test may name any ports. Clients only bootstrap through here, and then use the addresses in the cluster's metadata.
  */
 final class PortForwarder implements AutoCloseable {
@@ -22,12 +21,12 @@ final class PortForwarder implements AutoCloseable {
   private final Set<Socket> sockets = ConcurrentHashMap.newKeySet();
   private final Thread acceptor = daemon(this::accept);
 
-  PortForwarder(int port, String brokerAddress) {
+  PortForwarder(String host, int port, String brokerAddress) {
     int colon = brokerAddress.lastIndexOf(':');
     target =
         new InetSocketAddress(brokerAddress.substring(0, colon), Integer.parseInt(brokerAddress.substring(colon + 1)));
     try {
-      server = new ServerSocket(port, 0, InetAddress.getByName(EmbeddedKafkaBroker.LOOPBACK));
+      server = new ServerSocket(port, 0, InetAddress.getByName(host));
     } catch (IOException e) {
       throw new UncheckedIOException(
           "Cannot listen on port " + port + ": " + e.getMessage() + ". Choose another port, or 0 for a free one.", e);

@@ -3,6 +3,10 @@ package dev.ottla.spring;
 import dev.ottla.NewTopic;
 import dev.ottla.Ottla;
 import dev.ottla.OttlaException;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,6 +22,7 @@ import org.springframework.kafka.test.EmbeddedKafkaBroker;
 
 /** The process and the ports of a started {@link EmbeddedOttlaBroker}. */
 final class RunningBrokers implements AutoCloseable {
+  private static final String IPV6_LOOPBACK = "::1";
   private static final Pattern UNKNOWN_SETTING = Pattern.compile("Kafka has no setting '([^']+)'.*");
 
   /** The fixed ports of all instances that are running in this JVM. */
@@ -45,8 +50,8 @@ final class RunningBrokers implements AutoCloseable {
 
     Map<String, String> config = new TreeMap<>(settings.config());
     boolean hasOwnListeners = settings.listeners().size() > 1 || !"PLAINTEXT".equals(settings.listeners().get(0).name());
-    // Options such as tls and host define the listener, unless the broker properties do.
-    boolean optionsDefineListener = options != null && !hasOwnListeners
+    // Ottla's defaults and options such as tls and host define the listener, unless the broker properties do.
+    boolean optionsDefineListener = (options != null || settings.hasDefaultListener()) && !hasOwnListeners
         && List.of(EmbeddedKafkaBroker.LOOPBACK, "localhost").contains(settings.listeners().get(0).host());
     if (project != null && !hasOwnListeners) {
       // The file may describe a cluster or a secure listener, which the defaults of a single broker would contradict.
@@ -58,6 +63,10 @@ final class RunningBrokers implements AutoCloseable {
     RunningBrokers running = new RunningBrokers(ottla, settings.fixedPorts());
     if (count > 1 && !isConsecutive) {
       running.forward(ports);
+    } else if (settings.hasDefaultListener() && hasOwnListeners) {
+      // Ottla takes the EXTERNAL listener for the user's choice, and so binds only 127.0.0.1.
+      String address = running.addresses[0];
+      running.forwardIpv6(Integer.parseInt(address.substring(address.lastIndexOf(':') + 1)), address);
     }
     return running;
   }
@@ -128,13 +137,35 @@ final class RunningBrokers implements AutoCloseable {
     try {
       for (int i = 0; i < ports.size(); i++) {
         if (ports.get(i) != 0) {
-          forwarders.add(new PortForwarder(ports.get(i), addresses[i]));
+          forwarders.add(new PortForwarder(EmbeddedKafkaBroker.LOOPBACK, ports.get(i), addresses[i]));
+          forwardIpv6(ports.get(i), addresses[i]);
           addresses[i] = EmbeddedKafkaBroker.LOOPBACK + ":" + ports.get(i);
         }
       }
     } catch (RuntimeException e) {
       close();
       throw e;
+    }
+  }
+
+  /** Many clients try ::1 first for localhost. The broker does not need that address, so the start goes on without it. */
+  private void forwardIpv6(int port, String brokerAddress) {
+    try {
+      forwarders.add(new PortForwarder(IPV6_LOOPBACK, port, brokerAddress));
+    } catch (UncheckedIOException e) {
+      if (hasIpv6()) {
+        EmbeddedOttlaBroker.LOGGER.warn(
+            "Another program listens on [::1]:" + port + ", so clients of localhost may reach it instead of Ottla.");
+      }
+    }
+  }
+
+  /** Java throws the same exception for a port that is taken as for an address that the machine lacks. */
+  private static boolean hasIpv6() {
+    try (ServerSocket socket = new ServerSocket(0, 0, InetAddress.getByName(IPV6_LOOPBACK))) {
+      return socket.isBound();
+    } catch (IOException e) {
+      return false;
     }
   }
 }

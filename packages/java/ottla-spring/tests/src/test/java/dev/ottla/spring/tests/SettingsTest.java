@@ -73,6 +73,35 @@ class SettingsTest {
   }
 
   @Test
+  void servesOnBothLoopbackAddressesUnlessListenersAreGiven() throws Exception {
+    if (!Clients.hasIpv6()) {
+      return;
+    }
+    List<EmbeddedOttlaBroker> started =
+        List.of(start(), start("inter.broker.listener.name=EXTERNAL"), start(new int[] {port + 2, port}));
+    for (EmbeddedOttlaBroker broker : started) {
+      assertThat(broker.getBrokersAsString()).startsWith("127.0.0.1:");
+      assertThat(Clients.describe(broker.getBrokersAsString().replace("127.0.0.1", "[::1]"), "orders").partitions())
+          .hasSize(2);
+    }
+
+    start("listeners=PLAINTEXT://127.0.0.1:" + (port + 1));
+    new ServerSocket(port + 1, 0, InetAddress.getByName("::1")).close();
+  }
+
+  @Test
+  void warnsIfAnotherProgramHasAForwardedPortOnIpv6(CapturedOutput output) throws Exception {
+    if (!Clients.hasIpv6()) {
+      return;
+    }
+    try (ServerSocket other = new ServerSocket(port, 0, InetAddress.getByName("::1"))) {
+      start(new int[] {port + 2, other.getLocalPort()});
+      assertServes(port, 2);
+      assertThat(output).contains("[::1]:" + port);
+    }
+  }
+
+  @Test
   void takesTheLegacyPort() throws Exception {
     start("port=" + port);
     assertServes(port, 1);
