@@ -13,6 +13,13 @@ import type { SocketAddress } from '../net/node-socket.ts';
 import type { NodeOptions } from './node-options.ts';
 import { type Platform, systemPlatform } from './platform.ts';
 
+/** The facts that are known only after the node has been built with its platform. */
+interface RunningNode {
+  image(): MetadataImage | undefined;
+  /** The user that the brokers are to each other, or null if it is unknown. */
+  user(): string | null;
+}
+
 /** The same port on 127.0.0.1, where TLS verifies the original host if a certificate can hold that name. */
 export function onLoopback(address: SocketAddress): SocketAddress {
   return { ...address, host: '127.0.0.1', verifiedHost: isHostName(address.host) ? address.host : 'localhost' };
@@ -44,11 +51,11 @@ export function ownAddressLookup(wildcard: string): LookupFunction {
 }
 
 /**
- * Returns the node's platform, which dials the cluster's own brokers on loopback. With ACLs, it prefers the address of the
- * machine's name, because that becomes the source address, which an ACL may require. Any other node that has joined is
- * dialled as it registered, because it may listen on only the address of the machine's name.
+ * Returns the node's platform, which dials the cluster's own brokers on loopback. If ACLs apply to the brokers' user, it
+ * prefers the address of the machine's name, because that becomes the source address, which an ACL may require. Any other
+ * node that has joined is dialled as it registered, because it may listen on only the address of the machine's name.
  */
-export function withLocalPeers(options: NodeOptions, image: () => MetadataImage | undefined): Platform {
+export function withLocalPeers(options: NodeOptions, { image, user }: RunningNode): Platform {
   const { config, localNodeIds = [], platform = systemPlatform } = options;
   const listener = config.advertisedBrokerListeners.find(({ name }) => name === config.interBrokerListenerName);
   if (listener === undefined || !isWildcardAddress(listener.host)) return platform;
@@ -57,10 +64,11 @@ export function withLocalPeers(options: NodeOptions, image: () => MetadataImage 
     localNodeIds
       .flatMap((nodeId) => image()?.brokers.get(nodeId)?.listeners ?? [])
       .some((registered) => registered.host === host && registered.port === port);
-  const { enforcesAcls } = authorizerSettings(config.settings);
+  const { enforcesAcls, superUsers } = authorizerSettings(config.settings);
+  const isSuperUser = (name: string | null): boolean => name !== null && superUsers.has(`User:${name}`);
   const lookup = ownAddressLookup(listener.host);
   const locally = (address: SocketAddress): SocketAddress =>
-    enforcesAcls ? { ...onLoopback(address), host: address.host, lookup } : onLoopback(address);
+    enforcesAcls && !isSuperUser(user()) ? { ...onLoopback(address), host: address.host, lookup } : onLoopback(address);
   return {
     ...platform,
     openSocket: (address, events) => platform.openSocket(isLocal(address) ? locally(address) : address, events),

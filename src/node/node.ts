@@ -80,7 +80,9 @@ export class Node {
 
   private constructor(options: NodeOptions) {
     this.#options = options;
-    const platform = options.localNodeIds && withLocalPeers(options, () => this.#quorum?.image);
+    const platform =
+      options.localNodeIds &&
+      withLocalPeers(options, { image: () => this.#quorum?.image, user: () => this.#context.peers.interBrokerUser });
     this.#context = new NodeContext(platform ? { ...options, platform } : options, (error) => this.#fatal(error));
     this.#storage = new NodeStorage(this.#context, {
       ...options,

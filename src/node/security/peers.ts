@@ -13,7 +13,7 @@ import { RegistrationError } from '../../controller/registration-error.ts';
 import { httpPoster } from '../../net/http-post.ts';
 import type { NodeSocketFactory } from '../../net/node-socket.ts';
 import { type SecurityFailure, securedSockets } from '../../net/secured-sockets.ts';
-import type { ClientTls } from '../../net/tls-context.ts';
+import type { ClientTls, ServerTls } from '../../net/tls-context.ts';
 import type { NodeAddress } from '../../peers/controller-channel.ts';
 import { PeerRejections } from '../../peers/peer-rejections.ts';
 import { configuredLogin } from '../../security/sasl/client/configured-login.ts';
@@ -27,6 +27,7 @@ import {
 } from '../../security/sasl/jaas.ts';
 import { nodeLoginOf } from '../../security/sasl/node-login.ts';
 import { SaslError } from '../../security/sasl/sasl-error.ts';
+import { subjectOf } from '../../security/tls/distinguished-name.ts';
 import { loadKeyMaterial } from '../../security/tls/key-material.ts';
 import { allowsWeakCertificates } from '../../security/tls/tls-settings.ts';
 import type { Platform } from '../platform.ts';
@@ -35,7 +36,10 @@ export type PeerListener = 'controller' | 'interBroker';
 
 export interface NodePeersOptions {
   readonly config: NodeConfig;
-  readonly tls: { clientOptions(listenerName: string): ClientTls | undefined };
+  readonly tls: {
+    clientOptions(listenerName: string): ClientTls | undefined;
+    serverOptions(listenerName: string): ServerTls | null;
+  };
   readonly jaasFile: () => JaasFile | null;
   readonly readFile: (path: string) => Buffer;
   readonly platform: Pick<Platform, 'openSocket' | 'clock' | 'random'>;
@@ -52,10 +56,17 @@ const DENIAL_ADVICE =
   "Add this node's principal, which the other node logs, to super.users on every node, or allow it ClusterAction and " +
   'Create on the cluster.';
 
+interface PeerLogin {
+  readonly login: SaslLogin;
+  readonly source: string;
+  /** The user of a login with a password. */
+  readonly userName?: string | undefined;
+}
+
 export class NodePeers {
   readonly #options: NodePeersOptions;
   readonly #rejections: PeerRejections;
-  readonly #logins = new Map<PeerListener, { readonly login: SaslLogin; readonly source: string }>();
+  readonly #logins = new Map<PeerListener, PeerLogin>();
 
   constructor(options: NodePeersOptions) {
     this.#options = options;
@@ -75,6 +86,19 @@ export class NodePeers {
   /** Whether this node presents SASL credentials to other nodes. It is known after `start`. */
   get logsIn(): boolean {
     return this.#logins.size > 0;
+  }
+
+  /** The user that this broker is to another one with the same settings, or null if a token decides that. */
+  get interBrokerUser(): string | null {
+    const { tls } = this.#options;
+    const { name, securityProtocol } = this.#listener('interBroker');
+    if (usesSasl(securityProtocol)) return this.#logins.get('interBroker')?.userName ?? null;
+    if (!usesTls(securityProtocol)) return 'ANONYMOUS';
+
+    const server = tls.serverOptions(name);
+    if (server?.clientAuth === 'none') return 'ANONYMOUS';
+    const certificate = tls.clientOptions(name)?.context.certificates.own[0];
+    return (certificate && server?.mapPrincipal?.(subjectOf(certificate.raw))) ?? null;
   }
 
   /** Returns a factory for sockets that connect to other nodes on the given listener. */
@@ -151,7 +175,8 @@ export class NodePeers {
         listener === 'interBroker' && onlyValidatesTokens
           ? this.#loginWithoutToken(module)
           : await configuredLogin({ mechanism, module, settings, postTo, ...platform });
-      this.#logins.set(listener, { login, source: module.source });
+      const userName = mechanism === 'OAUTHBEARER' ? undefined : module.options.get('username');
+      this.#logins.set(listener, { login, source: module.source, userName });
     } catch (error) {
       if (!(error instanceof ConfigError)) throw error;
       throw settingError(
