@@ -1,7 +1,7 @@
 /**
- * Syncs the logs whose folders have lost a segment. One log is synced at a time, because retention can change hundreds at
- * once, and their syncs would fill the thread pool and the disk's queue. A log that waits is safe: the checkpoint keeps its
- * start offset until its folder is synced.
+ * Syncs the logs whose folders have lost or gained a segment without an append. One log is synced at a time, because
+ * retention can change hundreds at once, and their syncs would fill the thread pool and the disk's queue. A log that waits
+ * is safe: the checkpoint keeps its start offset until its folder is synced.
  */
 interface SyncedLog {
   readonly offline: boolean;

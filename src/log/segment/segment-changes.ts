@@ -31,17 +31,20 @@ export function rollIfNeeded(
   // recovery does not mistake the gap for lost records. If the gap is too wide for the indexes' relative offsets, the
   // segment starts after the gap.
   const isTooWide = isAfterWideGap(log.logEndOffset, lastOffset);
-  rollTo(log, isTooWide ? firstOffset : log.logEndOffset, nowMs);
+  rollTo(log, isTooWide ? firstOffset : log.logEndOffset, nowMs, () => log.writer.sync());
   // Recovery assumes that such a wide gap is legitimate. The data before the gap must therefore be durable before any
   // data after the gap is written.
   if (isTooWide) log.writer.syncBefore(log.segments.active);
 }
 
-/** Closes the active segment and starts a new one at logEndOffset. Does nothing if the active segment is empty. */
+/**
+ * Closes the active segment and starts a new one at logEndOffset. Does nothing if the active segment is empty. Retention
+ * and resets roll hundreds of logs at once, so the sync waits for its turn.
+ */
 export function roll(log: LogState): void {
   if (log.offline || log.segments.active.size === 0) return;
   try {
-    rollTo(log, log.logEndOffset, log.environment.clock.nowMs());
+    rollTo(log, log.logEndOffset, log.environment.clock.nowMs(), () => log.environment.folderSyncs.add(log));
   } catch (error) {
     log.diskFailed(error);
   }
@@ -58,7 +61,7 @@ export function rollIfAged(log: LogState): void {
   }
 }
 
-function rollTo(log: LogState, baseOffset: Offset, nowMs: number): void {
+function rollTo(log: LogState, baseOffset: Offset, nowMs: number, sync: () => unknown): void {
   const previous = log.segments.active;
   // This block is safe to retry if it fails, because the active segment has not changed yet.
   if (previous.size > 0) {
@@ -84,7 +87,7 @@ function rollTo(log: LogState, baseOffset: Offset, nowMs: number): void {
   if (previous.size > 0) {
     log.writer
       .drained()
-      .then(() => log.writer.sync())
+      .then(sync)
       .catch(() => {});
   }
 }

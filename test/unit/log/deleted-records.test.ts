@@ -155,3 +155,24 @@ test('folders that lose a segment together are synced one at a time, and their r
   await allSettled();
   expect(logs.filter((each) => each.isFolderUnsynced)).toEqual([]);
 });
+
+test('logs whose last segment expires do not sync their folders on the event loop', async () => {
+  const disk = new SimulatedDisk();
+  const { directory, log } = await openLog(disk, { retentionBytes: 0 });
+  const logs = [log, directory.createLog({ topic: 't', partition: 1, topicId: log.topicId, config: log.config })];
+  for (const each of logs) {
+    await append(each, batchOf(['a']));
+    await each.flush();
+  }
+  const blocking: string[] = [];
+  const syncDirectory = disk.syncDirectory.bind(disk);
+  disk.syncDirectoryAsync = async (path) => syncDirectory(path);
+  disk.syncDirectory = (path) => {
+    blocking.push(path);
+    syncDirectory(path);
+  };
+
+  expect(logs.map((each) => each.deleteOldSegments(1))).toEqual([1, 1]);
+  await allSettled();
+  expect([blocking, logs.filter((each) => each.isFolderUnsynced)]).toEqual([[], []]);
+});
