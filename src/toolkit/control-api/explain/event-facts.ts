@@ -52,7 +52,7 @@ function isFailover({ kind, details }: KafkaEvent): boolean {
 /** Events that differ only in a number count as repeats. */
 function factsOf(events: readonly KafkaEvent[], nowMs: number): string {
   const alike = groupedBy(events.toReversed(), ({ kind, topic, clientId, error, details }) =>
-    JSON.stringify([kind, topic, clientId, error, details['cause'], details['member']]),
+    JSON.stringify([kind, topic, clientId, error, details['cause'], details['member'], details['host']]),
   );
   const facts = [...alike.values()].slice(0, FACTS_MAX).map((all) => {
     const latest = all[0]!;

@@ -37,6 +37,8 @@ test('each service on both ports reports the name and the setting', async () => 
       message: expect.stringMatching(new RegExp(`"${host}".*${SETTING}`)),
     })),
   );
+  const { text } = await broker.explain();
+  for (const [, , host] of calls) expect(text).toContain(`"${host}"`);
 });
 
 test('repeats are counted and logged once, and other refusals are not reported', async () => {
