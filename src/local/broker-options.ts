@@ -203,7 +203,7 @@ export interface BrokerOptions {
   /**
    * Receives the log messages. For example, pass `console`. By default, a single broker reports errors with
    * `process.emitWarning` and discards all other messages, and a cluster reports only failures of the `authorizer`
-   * function.
+   * function. Both also warn if another program has their port on `::1`.
    */
   readonly logger?: LogSink;
 }

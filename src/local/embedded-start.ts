@@ -21,16 +21,21 @@ import { loadPlanConfig, type PlanConfig } from './start/plan-config.ts';
  * The default logger of a single broker. A cluster does not use it, because tests kill a cluster's brokers on purpose,
  * and the resulting errors should not become process warnings.
  */
-const ERRORS_AS_WARNINGS: LogSink = {
+const ERRORS_AS_WARNINGS: Required<Pick<LogSink, 'error' | 'warn'>> = {
   error: (message, fields) =>
     process.emitWarning(message, { type: 'OttlaWarning', detail: fields === undefined ? '' : inspect(fields) }),
+  // A test whose clients reach another program fails without any trace in the broker.
+  warn: (message, fields) => {
+    if (fields !== undefined && 'takenAlias' in fields) process.emitWarning(message, { type: 'OttlaWarning' });
+  },
 };
 
-/** The default logger of a cluster. It reports only the failures of the program's own authorizer function. */
+/** The default logger of a cluster. Of the errors, it reports only those of the program's own authorizer function. */
 const AUTHORIZER_ERRORS_AS_WARNINGS: LogSink = {
+  warn: ERRORS_AS_WARNINGS.warn,
   error: (message, fields) => {
     if (fields !== undefined && 'event' in fields && fields.event === 'access-denied') {
-      ERRORS_AS_WARNINGS.error?.(message, fields);
+      ERRORS_AS_WARNINGS.error(message, fields);
     }
   },
 };

@@ -280,7 +280,7 @@ export class SocketServer {
             if (isInUse(error)) {
               logger.warn(
                 `another program listens on [::1]:${port}, so clients of localhost may reach it instead; stop it, or use 127.0.0.1`,
-                { listener: listener.name },
+                { listener: listener.name, takenAlias: '::1' },
               );
             } else logger.debug(`listener ${listener.name}: skipping ::1`, { error: errorMessage(error) });
             return null;

@@ -293,7 +293,7 @@ export const START_OPTIONS: Readonly<Record<OptionName, StartOption>> = {
   logger: {
     type: 'logger',
     description:
-      'Receives the log messages. For example, pass `console`. By default, a single broker reports errors with `process.emitWarning` and discards all other messages, and a cluster reports only failures of the `authorizer` function.',
+      'Receives the log messages. For example, pass `console`. By default, a single broker reports errors with `process.emitWarning` and discards all other messages, and a cluster reports only failures of the `authorizer` function. Both also warn if another program has their port on `::1`.',
   },
 };
 

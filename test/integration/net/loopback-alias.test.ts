@@ -99,6 +99,15 @@ describe.runIf(hasIpv6)('without a host or listeners (needs IPv6)', () => {
     },
   );
 
+  test.each([{}, { brokers: 1 }])('without a logger, that is a warning of the process (%j)', async (options) => {
+    const [port] = await freePorts(1);
+    await otherProgramOn(port);
+    const emitWarning = vi.spyOn(process, 'emitWarning').mockImplementation(() => {});
+    onTestFinished(() => emitWarning.mockRestore());
+    await start({ port, logger: undefined, ...options });
+    expect(emitWarning.mock.calls).toEqual([[expect.stringMatching(`${port}.*localhost`), { type: 'OttlaWarning' }]]);
+  });
+
   test('a cluster picks no port that another program has on ::1', async () => {
     const first = new FreePorts(systemRandom);
     const [taken] = await first.take(1);
