@@ -1183,7 +1183,8 @@ type Finding struct {
 	Problem bool `json:"problem"`
 	// Message is one sentence with the evidence. It contains no control characters and no record contents.
 	Message string `json:"message"`
-	// Remedy says what to do, as a command or as a setting of the client's library.
+	// Remedy says what to do, as a command or as a setting of the client's library. It is empty if the group is doing
+	// well.
 	Remedy string `json:"remedy"`
 	// Command is the arguments of the ottla command with which the remedy ends, if it has one. They name no broker.
 	Command []string `json:"command"`
@@ -1239,8 +1240,9 @@ type Explanation struct {
 type ExplainOptions struct {
 	// Group defaults to every group that the caller may describe.
 	Group string
-	// Relevant says whether to select the findings for the report of a failed test. Of more than three, those about groups
-	// that have committed everything are left out. The text also shortens the notes.
+	// Relevant says whether to select the findings for the report of a failed test. No group counts as working. Of more
+	// than three findings, those about groups that have committed everything are left out. The text also shortens the
+	// notes.
 	Relevant *bool
 }
 

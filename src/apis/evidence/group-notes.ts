@@ -30,6 +30,8 @@ export interface Claim {
   noOffsetFromMs: number;
   noOffsetUntilMs: number;
   committedOffset: number;
+  /** The offset of the first commit. It is absent until there is one. */
+  firstCommittedOffset?: number;
   /** When a commit last succeeded, even if it repeated the offset. */
   committedMs: number;
   /** When a commit last changed the offset. */

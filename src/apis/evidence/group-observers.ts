@@ -119,6 +119,7 @@ export function groupObservers(
         claim.progressMs = claim.lastMs;
         claim.firstProgressFate ??= context.connection.fate;
       }
+      claim.firstCommittedOffset ??= offset;
       claim.committedOffset = offset;
       claim.committedMs = claim.lastMs;
     }

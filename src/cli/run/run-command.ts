@@ -126,7 +126,7 @@ async function reportInjectedErrors({ links }: Managed): Promise<void> {
 async function reportFindings(backend: Backend, reported: readonly string[]): Promise<void> {
   const explain: Explainer['explain'] = (_, signal) => backend('explain', { relevant: true }, signal);
   const omitted = [...reported, 'injected-error', 'initial-rebalance-delay'];
-  const lines = await findingLines({ timer: systemTimer, explain }, omitted);
+  const lines = await findingLines({ timer: systemTimer, namesShortcuts: true, explain }, omitted);
   if (lines.length > 0)
     report(['the command failed, and the broker knows this about its consumers:', ...lines].join('\n  '));
 }

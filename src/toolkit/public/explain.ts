@@ -37,8 +37,8 @@ export interface ExplainOptions {
   /** Defaults to every group that the caller may describe. */
   readonly group?: string;
   /**
-   * Whether to select the findings for the report of a failed test. Of more than three, those about groups that have
-   * committed everything are left out. The text also shortens the notes.
+   * Whether to select the findings for the report of a failed test. No group counts as working. Of more than three
+   * findings, those about groups that have committed everything are left out. The text also shortens the notes.
    */
   readonly relevant?: boolean;
 }
@@ -50,7 +50,7 @@ export interface Finding {
   readonly problem: boolean;
   /** One sentence with the evidence. It contains no control characters and no record contents. */
   readonly message: string;
-  /** What to do, as a command or as a setting of the client's library. */
+  /** What to do, as a command or as a setting of the client's library. It is empty if the group is doing well. */
   readonly remedy: string;
   /** The arguments of the `ottla` command with which the remedy ends, if it has one. They name no broker. */
   readonly command?: readonly string[];

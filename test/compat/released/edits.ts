@@ -104,6 +104,8 @@ export const EDITS: Record<string, readonly (readonly [released: string, current
   'a24ffa45:test/integration/control-api/explain/later-successes.test.ts': [
     ['client.close();\n      await sleep(50);', 'await disconnect(client);'],
   ],
+  // A member that has itself read everything is not advised to rewind. The file then equals the working tree's, and runs there.
+  '23310752:test/integration/control-api/explain/rebalance-repeats.test.ts': [['toBe(!isRepeat)', 'toBe(false)']],
   // A suggested command now repeats OTTLA_BOOTSTRAP, which the test sets and the pages' readers do not.
   '1da28da8:test/compat/readme/reader.ts': [
     ['isShown(printed,', "isShown(printed.replaceAll(' -b ' + env.OTTLA_BOOTSTRAP, ''),"],

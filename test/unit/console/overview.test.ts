@@ -102,6 +102,16 @@ it('counts a group as moving only if it commits, and marks it once it has stood 
   expect(after(12_000)).toMatchObject([{ mark: 'Behind', hasProblem: false, movingTopics: [] }, fine]);
 });
 
+it('does not mark a group that the broker calls working, although it has not committed for a while', () => {
+  const streams = { ...group('streams', 'a'), topics: [{ topic: 'a', lag: 5, committed: 1 }] };
+  const working = { cause: 'unknown', problem: false, message: 'It is working.', remedy: '', group: 'streams' };
+  const markWith = (notes) => {
+    const at = (time: number) => overview({ time, topics: [topic('a')], groups: [streams], notes });
+    return itemsOf(at(12_000), ratesOf([at(0), at(12_000)])).consumers[0].mark;
+  };
+  expect([markWith([working]), markWith([])]).toEqual([null, 'Behind']);
+});
+
 it("places a problem and traffic before a sink's quiet topics", () => {
   const sink = { ...group('sink', ''), topics: many.map(({ name }) => ({ topic: name, lag: 0, committed: 1 })) };
   const problems = [{ ...stuck('sink'), topic: 't99' }];

@@ -17,6 +17,8 @@ export interface Explainer {
   readonly limitMs?: number;
   /** The form of the commands in an error's message. */
   readonly shell?: Shell;
+  /** Whether the report names the topics that a shortcut has created. */
+  readonly namesShortcuts?: boolean;
   explain(options: ExplainOptions, signal: AbortSignal): Promise<Explanation | undefined>;
 }
 
@@ -70,15 +72,20 @@ function outlastsCommit({ cause, problem }: Finding): boolean {
 
 /** An explanation that fails or is slow must not hide the original failure. */
 async function attempt(
-  { timer, limitMs = LIMIT_MS, explain }: Explainer,
+  { timer, limitMs = LIMIT_MS, namesShortcuts = false, explain }: Explainer,
   options: ExplainOptions,
 ): Promise<Reported & { isLate?: boolean }> {
   const expired = new AbortController();
   const expiry = timer.schedule(limitMs, () => expired.abort());
   try {
-    const explanation = await unlessAborted(explain(options, expired.signal), expired.signal);
-    // `ottla wait` may ask an older broker, which refuses the option `relevant`.
-    return { ...explanation, findings: relevantFindings(explanation?.findings ?? []) };
+    const explaining = explain({ ...options, relevant: true }, expired.signal).catch((error: unknown) => {
+      // `ottla wait` may ask an older broker, which refuses the option.
+      if (!(error instanceof TestkitError) || error.code !== 'OTTLA_INVALID_ARGUMENT') throw error;
+      return explain(options, expired.signal);
+    });
+    const explanation = await unlessAborted(explaining, expired.signal);
+    const findings = relevantFindings(explanation?.findings ?? []);
+    return { ...explanation, findings, ...(!namesShortcuts && { emptyAutoCreatedTopics: [] }) };
   } catch {
     return { findings: [], isLate: expired.signal.aborted };
   } finally {

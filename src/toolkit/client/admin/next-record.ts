@@ -36,6 +36,10 @@ export interface NextRecord {
   isBlocked: boolean;
   /** Whether a transaction's batch was skipped. Compaction also leaves offsets without records. */
   skipsTransaction?: boolean;
+  /** Whether such a batch had aborted records, as opposed to a marker. */
+  skipsAborted?: boolean;
+  /** The timestamp of the first record in the batch of `offset`. */
+  timestampMs?: number;
 }
 
 type Scan = LogPosition & NextRecord;
@@ -91,10 +95,14 @@ async function advance(client: ClusterClient, scan: Scan, fetched: FetchedPartit
   const isAborted = abortedBatchTest(fetched);
   for (const batch of batchesOf(fetched)) {
     if (header.magic(batch, 0) !== header.CURRENT_MAGIC) return true;
-    if (!isAborted(batch) && !header.isControl(header.attributes(batch, 0))) {
+    const hasAborted = isAborted(batch);
+    const isMarker = header.isControl(header.attributes(batch, 0));
+    if (hasAborted && !isMarker) scan.skipsAborted = true;
+    if (!hasAborted && !isMarker) {
       const offset = await firstRecordFrom(client, batch, scan.offset);
       if (offset !== null) {
         scan.offset = Math.min(offset, scan.endOffset);
+        scan.timestampMs = Number(header.baseTimestamp(batch, 0));
         scan.lastConsecutiveOffset = lastConsecutiveOffsetIn(fetched, scan.offset);
         return true;
       }

@@ -1,6 +1,7 @@
 /** The page of one group. */
 import type { JSX } from 'preact';
 import { useRef, useState } from 'preact/hooks';
+import { isHealthy } from '../../client/admin/healthy-finding.ts';
 import type { Explanation, Finding } from '../../public/explain.ts';
 import type { GroupDetails } from '../../public/groups.ts';
 import { ConfigEditor } from '../configs/config-editor.tsx';
@@ -59,7 +60,10 @@ export function GroupView({ group: id }: { group: string }): JSX.Element {
       {polled.error === undefined && <ErrorNotice error={explained.error} />}
       {/* A group that is being configured is not expected to exist yet. */}
       {(group || tab.id !== 'settings') && (
-        <Findings findings={findings} linkOf={(finding) => group && <RecordLink group={group} finding={finding} />} />
+        <Findings
+          findings={findings.filter((each) => !isHealthy(each))}
+          linkOf={(finding) => group && <RecordLink group={group} finding={finding} />}
+        />
       )}
 
       {!isMissing && <Loaded polled={polled}>{(found) => <Totals group={found} />}</Loaded>}

@@ -1,4 +1,5 @@
 /** Turns the overview into the items of the picture, each with its wording. */
+import { isHealthy } from '../../client/admin/healthy-finding.ts';
 import type { Finding } from '../../public/explain.ts';
 import type { FlowClient, FlowGroup, FlowTopic, Overview } from '../../public/overview.ts';
 import { formatCompact, plural } from '../ui/format.ts';
@@ -91,9 +92,12 @@ export function itemsOf(overview: Overview, rates: Rates, order: WriteOrder = wr
     const isActive = (group.memberCount ?? 0) > 0;
     const keyOf = (topic: string): string => readKey({ group: group.id, topic });
     const movingTopics = topics.filter((topic) => rates.reads.get(keyOf(topic)));
-    const notes = allNotes.filter((each) => each.group === group.id && each.cause !== 'no-members');
+    const ownNotes = allNotes.filter((each) => each.group === group.id && each.cause !== 'no-members');
+    const notes = ownNotes.filter((each) => !isHealthy(each));
+    // The broker knows which groups commit less often than the rates expect.
+    const mayBeStalled = isActive && !ownNotes.some(isHealthy);
     const isWaiting = (topic: string): boolean =>
-      (isActive && rates.stalled.has(keyOf(topic))) ||
+      (mayBeStalled && rates.stalled.has(keyOf(topic))) ||
       notes.some((note) => note.topic === topic && (STANDSTILLS.includes(note.cause) || !movingTopics.includes(topic)));
     const waitingTopics = own.length > 0 ? [] : topics.filter(isWaiting);
     const mildMark = waitingTopics.length > 0 ? 'Behind' : inputMark;

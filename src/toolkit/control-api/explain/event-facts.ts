@@ -11,10 +11,14 @@ import type { GroupCase } from './group-case.ts';
 import { duration, paragraph } from './wording.ts';
 
 const FACTS_MAX = 4;
+/** A join or a rebalance can explain a pause, but not for longer than this. */
+const ROUTINE_MS = 12_000;
 
 export function withFacts(finding: Finding, subject: GroupCase, events: readonly KafkaEvent[]): Finding {
   const topics = new Set(subject.topics);
   const own = events.filter((event) => {
+    const isOldRoutine = EVENT_ROLES[event.kind].isRoutine && subject.nowMs - event.time > ROUTINE_MS;
+    if (isOldRoutine && !subject.isAfterFailure && !isFailover(event)) return false;
     if (event.group !== undefined) return event.group === subject.id;
     const named = topicsIn(event);
     return named.length > 0 ? named.some((each) => topics.has(each)) : subject.clientIds.includes(event.clientId ?? '');

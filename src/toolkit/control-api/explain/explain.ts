@@ -5,6 +5,7 @@ import { printable } from '../../../base/printable.ts';
 import { render } from '../../../base/suggestion.ts';
 import { timeSlices } from '../../../base/time-slices.ts';
 import { linesOf, remedyWith } from '../../client/admin/finding-text.ts';
+import { isHealthy } from '../../client/admin/healthy-finding.ts';
 import { listGroups } from '../../client/admin/list-groups.ts';
 import { relevantFindings, reportLinesOf } from '../../client/admin/report-lines.ts';
 import { listTransactions } from '../../client/admin/transactions/list.ts';
@@ -59,7 +60,7 @@ export function explainGroups(
         ? injectedErrors(caller.cluster, caller.permissions())
         : initialDelays(caller.cluster, caller.permissions(), named),
     ]);
-    const { positions, subjects, findings: ofClients } = await examine(inquiry, named);
+    const { positions, subjects, findings: ofClients } = await examine({ ...inquiry, isAfterFailure: relevant }, named);
     const found = [...ofClients, ...(named === null ? leaderlessTopics(inquiry, subjects) : [])];
     const findings = [...injected, ...(await withKnownFacts(inquiry, { findings: found, subjects }, named !== null))];
     const rank = ({ problem, cause }: Finding): number => (problem ? 0 : cause === 'caught-up' ? 2 : 1);
@@ -84,11 +85,12 @@ async function withKnownFacts(
   { findings, subjects }: Pick<Examination, 'findings' | 'subjects'>,
   isNamed: boolean,
 ): Promise<readonly Finding[]> {
-  if (isNamed && findings.length > 0 && findings.every(({ cause }) => cause !== 'unknown')) return findings;
+  const lacksCause = (finding: Finding): boolean => finding.cause === 'unknown' && !isHealthy(finding);
+  if (isNamed && findings.length > 0 && !findings.some(lacksCause)) return findings;
   const events = await visibleEvents(inquiry, ALL_KINDS);
   if (findings.length === 0) return unusualEvents(events, inquiry.evidence.nowMs, null);
   const detailed = findings.map((each) => {
-    const subject = each.cause === 'unknown' && subjects.find(({ id }) => id === each.group);
+    const subject = lacksCause(each) && subjects.find(({ id }) => id === each.group);
     return subject ? withFacts(each, subject, events) : each;
   });
   if (isNamed) return detailed;

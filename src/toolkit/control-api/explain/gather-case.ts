@@ -12,6 +12,7 @@ import type { KafkaEvent } from '../../public/events.ts';
 import type { GroupPartition } from '../../public/groups.ts';
 import { consumerLibrary } from '../advice/libraries.ts';
 import type { Session } from '../session.ts';
+import { topicsWithOnlyAborted } from './aborted-records.ts';
 import { attribute } from './attribution.ts';
 import { findEmptyTopics } from './empty-topics.ts';
 import { isAbout } from './event-causes.ts';
@@ -101,6 +102,7 @@ export async function caseOf(inquiry: Inquiry, id: string, events: readonly Kafk
         resetOffset: resets.get(each.topic)?.get(each.partition) ?? 0,
         nextOffset: lag?.next.get(name)?.offset ?? each.endOffset ?? 0,
         skipsTransaction: lag?.next.get(name)?.skipsTransaction,
+        nextTimestampMs: lag?.next.get(name)?.timestampMs,
         electable: electableBrokers(topicsByName.get(each.topic)?.partitions.get(each.partition)),
         lastRead: attribution.reads.at(-1),
         progressMs: highest(attribution.claims, ({ progressMs }) => progressMs),
@@ -126,6 +128,7 @@ export async function caseOf(inquiry: Inquiry, id: string, events: readonly Kafk
     id,
     title: `Group ${quoted(id)}`,
     nowMs: evidence.nowMs,
+    isAfterFailure: inquiry.isAfterFailure,
     completeFromMs: evidence.completeFromMs,
     group: group && { type: group.type, protocolType: group.protocolType, state: group.state },
     similarGroup: group === null ? closestName(id, otherGroups()) : null,
@@ -170,6 +173,7 @@ export async function caseOf(inquiry: Inquiry, id: string, events: readonly Kafk
     emptyTopics: await findEmptyTopics(inquiry, subject),
     missingPartitions: findMissingPartitions(inquiry, subject),
     missingOffsets: await findMissingOffsets(inquiry, subject),
+    abortedTopics: await topicsWithOnlyAborted(owner, partitions),
     withheld: await withheldRecords(owner, partitions),
     transactions: await blockingTransactions(inquiry, partitions),
     records: await standingRecords(inquiry, subject),

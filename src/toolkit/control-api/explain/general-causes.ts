@@ -11,6 +11,7 @@ import { keepsMembersOut } from './broker-causes.ts';
 import { openUntilMs } from './evidence.ts';
 import { endedLikeJob, isFinishedTool, isOfTool } from './finished-clients.ts';
 import { type GroupCase, noteOf, type PartitionCase } from './group-case.ts';
+import { hasReadItself, healthOf } from './health.ts';
 import { backlogOf, expiredOffsets } from './log-causes.ts';
 import { type Repeat, recordAt, STALLED_MS, suspectedCodec, uncommittedRepeat } from './reading-causes.ts';
 import { untouchedBy } from './topic-scope.ts';
@@ -96,7 +97,9 @@ export function* noMembers(subject: GroupCase, earlier: readonly Finding[]): Ite
     missesSchema || codec !== null || earlier.some((each) => each.problem && each.cause === 'stuck-at-record');
   const mayBeJob = !isFailing && endedLikeJob(subject, departure, stop);
   const leaver = departure?.kind === 'member-left' ? noteOf(subject, departure.details['member']) : undefined;
-  const gaveUp = group.type === 'classic' && leaver?.assignedMs === 0 && !partitions.some(({ lastRead }) => lastRead);
+  // A note that began after the join, as after a restart of the broker, lacks the assignment too.
+  const hasOnlyJoined = leaver !== undefined && leaver.joinedMs > 0 && leaver.assignedMs === 0;
+  const gaveUp = group.type === 'classic' && hasOnlyJoined && !partitions.some(({ lastRead }) => lastRead);
   const mayBeIntended = mayBeJob || subject.isSuperseded || isStarting(subject);
   const problem = waiting.length > 0 && !mayBeIntended && !partitions.some(({ isAmbiguous }) => isAmbiguous);
   const maySkipAgain = group.type !== 'share' && waiting.some((each) => ignoresOffsets(subject, each));
@@ -145,7 +148,11 @@ function isReadWithoutMembers({ group, partitions, nowMs }: GroupCase): boolean 
 }
 
 export type Progress =
+  | 'working'
+  | 'otherwise-working'
+  | 'awaiting-commit'
   | 'caught-up'
+  | 'caught-up-itself'
   | 'caught-up-after-repeat'
   | 'only-markers'
   | 'no-records'
@@ -155,23 +162,30 @@ export type Progress =
   | readonly PartitionCase[];
 
 /** Healthy consumers produce this evidence, so it is a note. */
-export function* progress(
-  { group, partitions, hasHiddenTopics }: GroupCase,
-  earlier: readonly Finding[],
-): Iterable<Progress> {
+export function* progress(subject: GroupCase, earlier: readonly Finding[]): Iterable<Progress> {
+  const { group, partitions, hasHiddenTopics } = subject;
   const hasLag = partitions.some(({ lag }) => lag);
   // Without lag, a note about commits describes the past.
   const explaining = earlier.filter((each) => explainsProgress(each) && (hasLag || each.cause !== 'not-committing'));
   if (explaining.length > 0) {
     const behind = untouchedBy(explaining, partitions).filter(({ lag }) => lag);
-    if (behind.length > 0 && !earlier.some(({ cause }) => cause === 'no-members')) yield behind;
+    if (behind.length === 0 || earlier.some(({ cause }) => cause === 'no-members')) return;
+    const health = healthOf(subject);
+    yield health === 'working' ? 'otherwise-working' : (health ?? behind);
     return;
   }
+
   if (partitions.length === 0) yield !hasHiddenTopics && group?.protocolType === 'consumer' ? 'no-topics' : 'unknown';
-  else if (hasLag) yield 'unknown';
-  else if (partitions.every(({ committedOffset }) => committedOffset === null))
-    yield partitions.some(({ skipsTransaction }) => skipsTransaction) ? 'only-markers' : 'no-records';
-  else yield earlier.some(({ cause }) => cause === 'not-committing') ? 'caught-up-after-repeat' : 'caught-up';
+  else yield hasLag ? (healthOf(subject) ?? 'unknown') : withoutLag(subject, earlier);
+}
+
+function withoutLag(subject: GroupCase, earlier: readonly Finding[]): Progress {
+  const { partitions, abortedTopics = [] } = subject;
+  if (abortedTopics.length > 0) return 'only-markers';
+  if (partitions.every(({ committedOffset }) => committedOffset === null))
+    return partitions.some(({ skipsTransaction }) => skipsTransaction) ? 'only-markers' : 'no-records';
+  if (earlier.some(({ cause }) => cause === 'not-committing')) return 'caught-up-after-repeat';
+  return hasReadItself(subject) ? 'caught-up-itself' : 'caught-up';
 }
 
 /** See `uncommittedRepeat`. One partition is enough to make the point, also after the group has caught up. */

@@ -16,6 +16,12 @@ const START =
   'Start a consumer with this group ID and the address of this broker, and check that it subscribes and keeps polling.';
 const RESTART = 'Start a consumer with this group ID again, and let it run until it has read what it needs.';
 
+const HEALTH = {
+  working: 'is working, and has recently committed',
+  'otherwise-working': 'is otherwise working, and has recently committed',
+  'awaiting-commit': 'has fetched its new records, and Kafka Streams commits every 30 s by default',
+};
+
 export function finishedTool({ title }: GroupCase): Finding {
   return {
     cause: 'no-members',
@@ -114,7 +120,9 @@ export function progress(subject: GroupCase, state: Progress): Finding {
   if (state === 'unknown') return unknown(subject);
   if (typeof state !== 'string') return unknown({ ...subject, title: `${subject.title} otherwise`, partitions: state });
 
-  const { title, members, partitions, topics, unread = [] } = subject;
+  const { title, members, partitions, topics, unread = [], abortedTopics = [] } = subject;
+  if (state === 'working' || state === 'otherwise-working' || state === 'awaiting-commit')
+    return { cause: 'unknown', problem: false, message: `${title} ${HEALTH[state]}.`, remedy: '' };
   if (state === 'no-topics') {
     return {
       cause: 'empty-topic',
@@ -145,7 +153,8 @@ export function progress(subject: GroupCase, state: Progress): Finding {
   }
 
   if (state === 'only-markers') {
-    const transactional = new Set(partitions.flatMap(({ topic, skipsTransaction }) => (skipsTransaction ? topic : [])));
+    const skipped = partitions.flatMap(({ topic, skipsTransaction }) => (skipsTransaction ? topic : []));
+    const transactional = new Set([...abortedTopics, ...skipped]);
     return {
       cause: 'caught-up',
       problem: false,
@@ -155,6 +164,11 @@ export function progress(subject: GroupCase, state: Progress): Finding {
       ),
       remedy: 'Check that the producer commits its transactions.',
     };
+  }
+
+  if (state === 'caught-up-itself') {
+    const message = sentence(`${title} has caught up, and has committed everything in ${names}`, ...details);
+    return { cause: 'caught-up', problem: false, message, remedy: '' };
   }
 
   const when = subject.progressMs > 0 ? ` (last ${sinceCommit(subject)} ago)` : '';

@@ -21,6 +21,7 @@ export interface Inquiry {
   /** The requests are sent as the owner, so that asking causes no denials. */
   readonly owner: Session;
   readonly evidence: Evidence;
+  readonly isAfterFailure?: boolean | undefined;
   mayDescribe(type: 'TOPIC' | 'GROUP' | 'TRANSACTIONAL_ID', name: string): boolean;
   transactions(): Promise<readonly OpenTransaction[]>;
 }
@@ -34,6 +35,8 @@ export interface PartitionCase extends GroupPartition, Attribution {
   readonly nextOffset: number;
   /** Whether a transaction's marker or aborted records are between the committed offset and `nextOffset`. */
   readonly skipsTransaction?: boolean | undefined;
+  /** The timestamp that the producer gave to the batch of `nextOffset`. */
+  readonly nextTimestampMs?: number | undefined;
   readonly holder: GroupMember | undefined;
   /** Whether a stable group has yet to finish a rebalance if nobody holds this partition. */
   readonly mustAssign: boolean;
@@ -103,6 +106,8 @@ export interface GroupCase {
   /** The subject of a sentence. */
   readonly title: string;
   readonly nowMs: number;
+  /** A test or a wait has just failed, so the group's recent progress proves nothing. */
+  readonly isAfterFailure?: boolean | undefined;
   /** Only from this time on does the lack of a read mean that nobody fetched. */
   readonly completeFromMs: number;
   readonly group: Pick<GroupSummary, 'type' | 'protocolType' | 'state'> | null;
@@ -137,6 +142,8 @@ export interface GroupCase {
   readonly missingPartitions?: readonly MissingPartitions[];
   /** The partitions of its topics that have records, and that its consumers have not assigned to themselves. */
   readonly unread?: readonly TopicPartition[];
+  /** The topics with aborted records, if the group reads with `read_committed` and no topic has any other record. */
+  readonly abortedTopics?: readonly string[];
   readonly withheld: readonly WithheldRecords[];
   readonly transactions: readonly BlockingTransaction[];
   readonly records: readonly StandingRecord[];

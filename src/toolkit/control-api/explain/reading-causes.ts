@@ -11,7 +11,7 @@ import { mayLackCodec, type OptionalCodec } from '../advice/remedies.ts';
 import { isHindered } from './broker-causes.ts';
 import { RECENT_MS } from './event-causes.ts';
 import { highest, openUntilMs } from './evidence.ts';
-import { isFinishedTool } from './finished-clients.ts';
+import { CLOSE_MS, isFinishedTool } from './finished-clients.ts';
 import {
   type BlockingTransaction,
   type GroupCase,
@@ -19,6 +19,7 @@ import {
   type PartitionCase,
   type StandingRecord,
 } from './group-case.ts';
+import { healthOf } from './health.ts';
 import { backlogOf } from './log-causes.ts';
 import {
   advancesElsewhere,
@@ -259,6 +260,8 @@ export interface MissingCommit {
   /** This run has committed before, so its commits are not turned off. */
   readonly hasCommitted: boolean;
   readonly isClosed: boolean;
+  /** Such a run ended straight after a delivery, as one does whose handler has thrown. */
+  readonly hasStopped: boolean;
   readonly error: ErrorName | null;
   readonly missesSchema: boolean;
 }
@@ -287,12 +290,32 @@ export function notCommitting(subject: GroupCase, partition: PartitionCase): Mis
   const refused = claims.find(
     ({ error, lastMs }) => error !== 'NONE' && error !== 'UNSTABLE_OFFSET_COMMIT' && lastMs > progressMs,
   );
+  if (refused === undefined && read.fate.closedBy === null && healthOf(subject) !== null) return null;
+
+  const hasCommitted = progressMs >= read.firstMs;
+  const endMs = endOfRunMs(subject, read);
   return {
     problem: refused !== undefined && refused.lastMs - refused.errorMs >= NOTICED_MS && !isDisturbed(subject),
     fetchedOffset: read.offset,
-    hasCommitted: progressMs >= read.firstMs,
-    isClosed: endOfRunMs(subject, read) <= nowMs,
+    hasCommitted,
+    isClosed: endMs <= nowMs,
+    hasStopped:
+      refused === undefined &&
+      hasCommitted &&
+      endMs - read.deliveredMs < CLOSE_MS &&
+      !mayCommitOneShort(partition, read),
     error: refused?.error ?? null,
     missesSchema: recordAt(subject, partition, nextOffset)?.missesSchema === true,
   };
+}
+
+/**
+ * A consumer that commits a record's own offset also ends one short of its last fetch, with a commit after the delivery. It
+ * is ruled out if its first commit was for the offset after its first record.
+ */
+function mayCommitOneShort({ committedOffset, progressMs, claims, reads }: PartitionCase, last: Read): boolean {
+  if (committedOffset !== last.offset - 1 || progressMs < last.deliveredMs) return false;
+  const followsFirstRecord = (offset: number | undefined): boolean =>
+    reads.some(({ lowestOffset }) => lowestOffset >= 0 && offset === lowestOffset + 1);
+  return !claims.some(({ firstCommittedOffset }) => followsFirstRecord(firstCommittedOffset));
 }

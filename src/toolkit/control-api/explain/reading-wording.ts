@@ -198,6 +198,19 @@ function silenceOf({ isGone, hasLeft, isStatic, hasWork }: Silence): { reason: s
 export function notCommitting(subject: GroupCase, partition: PartitionCase, facts: MissingCommit): Finding {
   const { name, committedOffset, nextOffset } = partition;
   const { problem, fetchedOffset, error } = facts;
+  if (facts.hasStopped) {
+    return {
+      cause: 'not-committing',
+      problem,
+      message: sentence(
+        `${subject.title} stopped at offset ${nextOffset} of ${name}: its consumer received that record, and ended without committing it`,
+        facts.missesSchema && schemaClause(nextOffset),
+      ),
+      remedy: 'It may have failed at that record or a later one, so read its log.',
+      ...place(partition, nextOffset),
+    };
+  }
+
   const committed = committedOffset === null ? 'nothing' : `only offset ${committedOffset}`;
   const refusal = error === null ? '' : `, and its commits fail with ${error}`;
   const withoutCommits = paragraph(

@@ -1505,7 +1505,11 @@ export const TYPES = {
         type: 'string',
         description: 'One sentence with the evidence. It contains no control characters and no record contents.',
       },
-      remedy: { type: 'string', description: "What to do, as a command or as a setting of the client's library." },
+      remedy: {
+        type: 'string',
+        description:
+          "What to do, as a command or as a setting of the client's library. It is empty if the group is doing well.",
+      },
       command: {
         type: 'array',
         items: { type: 'string' },

@@ -34,5 +34,5 @@ test.for([
   await commit(5, member);
   const found = await findings();
   expect(summary(found)).toEqual(isRepeat ? ['not-committing', 'caught-up'] : ['caught-up']);
-  expect(found.some(({ command }) => command)).toBe(!isRepeat);
+  expect(found.some(({ command }) => command)).toBe(false);
 });

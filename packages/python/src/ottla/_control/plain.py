@@ -721,8 +721,9 @@ class PlainApi(BaseApi):
 
         Args:
             group: Defaults to every group that the caller may describe.
-            relevant: Whether to select the findings for the report of a failed test. Of more than three, those
-                about groups that have committed everything are left out. The text also shortens the notes.
+            relevant: Whether to select the findings for the report of a failed test. No group counts as working. Of
+                more than three findings, those about groups that have committed everything are left out. The text also
+                shortens the notes.
         """
         return self._port.call("explain", models.Explanation, group=group, relevant=relevant)
 

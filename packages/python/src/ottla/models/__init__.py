@@ -910,7 +910,7 @@ class Finding:
     message: str
     """One sentence with the evidence. It contains no control characters and no record contents."""
     remedy: str
-    """What to do, as a command or as a setting of the client's library."""
+    """What to do, as a command or as a setting of the client's library. It is empty if the group is doing well."""
     group: str | None
     """It is absent if the broker cannot tell the client's group, as after a failed login."""
     topic: str | None

@@ -1,5 +1,6 @@
 // Runs the recorded evidence of real clients through all causes. test/compat/explain-patterns/ makes the recordings.
 import { expect, test } from 'vitest';
+import { isHealthy } from '../../../../../src/toolkit/client/admin/healthy-finding.ts';
 import { groupFindings } from '../../../../../src/toolkit/control-api/explain/group-findings.ts';
 import { RUNS } from '../../../../compat/explain-patterns/patterns.ts';
 import { expectVerdict, labelOf } from '../../../../compat/explain-patterns/verdict.ts';
@@ -22,6 +23,17 @@ test('every run has a recording, and at least twenty healthy patterns have two l
 for (const { title, pattern } of RUNS) {
   test(`${title} shows ${pattern.trouble?.cause ?? 'no problem'}`, () => expectVerdict(pattern, momentsOf(title)));
 }
+
+test('steady traffic is called working, but never after a failure', () => {
+  const steady = RUNS.filter(({ title }) => title.startsWith('steady traffic')).flatMap(({ title }) =>
+    momentsOf(title),
+  );
+  expect(steady.flat().some(({ message }) => message.includes('is working'))).toBe(true);
+  const afterFailure = Object.values(samples).flatMap((all) =>
+    all.flatMap((sample) => groupFindings({ ...sample, isAfterFailure: true })),
+  );
+  expect(afterFailure.filter(isHealthy)).toEqual([]);
+});
 
 test('the decision table is current (OTTLA_RECORD=1)', () => {
   const sections = RUNS.map(({ title, pattern }) => {

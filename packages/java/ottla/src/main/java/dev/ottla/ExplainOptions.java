@@ -13,8 +13,8 @@ public final class ExplainOptions extends Fields {
   }
 
   /**
-   * Whether to select the findings for the report of a failed test. Of more than three, those about groups that have
-   * committed everything are left out. The text also shortens the notes.
+   * Whether to select the findings for the report of a failed test. No group counts as working. Of more than three
+   * findings, those about groups that have committed everything are left out. The text also shortens the notes.
    */
   public ExplainOptions relevant(boolean relevant) {
     set("relevant", relevant);

@@ -35,7 +35,7 @@ public final class Finding extends Result {
     return message;
   }
 
-  /** What to do, as a command or as a setting of the client's library. */
+  /** What to do, as a command or as a setting of the client's library. It is empty if the group is doing well. */
   public String remedy() {
     return remedy;
   }
