@@ -1197,6 +1197,8 @@ type Finding struct {
 	Topic     string `json:"topic"`
 	Partition *int   `json:"partition"`
 	Offset    *int64 `json:"offset"`
+	// TopicDeleted: It is true if topic has no records because a client deleted it, and absent otherwise.
+	TopicDeleted bool `json:"topicDeleted"`
 }
 
 // FetchPosition is the offset from which a group last fetched a partition. A client may fetch ahead of its application.

@@ -63,6 +63,8 @@ export interface Finding {
   readonly topic?: string;
   readonly partition?: number;
   readonly offset?: number;
+  /** It is true if `topic` has no records because a client deleted it, and absent otherwise. */
+  readonly topicDeleted?: boolean;
 }
 
 /** The offset from which a group last fetched a partition. A client may fetch ahead of its application. */

@@ -20,10 +20,17 @@ export async function findEmptyTopics(inquiry: Inquiry, subject: GroupCase): Pro
   const topics = [...new Set([...subject.topics, ...missing])].filter((topic) => !used.has(topic));
   const found: EmptyTopic[] = [];
   for (const topic of topics.slice(0, EMPTY_TOPICS_MAX)) {
-    const similar = await similarTopic({ ...inquiry, topics: subject.topics }, topic);
-    found.push({ topic, partitionCount: topicsByName.get(topic)?.partitions.size ?? null, similar });
+    const deletedMs = deletionMs(inquiry, topic);
+    // A deletion explains why the topic is empty, so its name is not in doubt.
+    const similar = deletedMs === undefined ? await similarTopic({ ...inquiry, topics: subject.topics }, topic) : null;
+    found.push({ topic, partitionCount: topicsByName.get(topic)?.partitions.size ?? null, similar, deletedMs });
   }
   return found;
+}
+
+/** Returns when a client last deleted a topic with this name. */
+export function deletionMs({ evidence }: Inquiry, topic: string): number | undefined {
+  return evidence.history.findLast((event) => event.kind === 'topic-deleted' && event.topic === topic)?.time;
 }
 
 /** librdkafka does not join while its topics are missing, so only its Metadata requests name them. */

@@ -55,6 +55,8 @@ export interface EmptyTopic {
   readonly partitionCount: number | null;
   /** A topic with a similar name that has records. */
   readonly similar: string | null;
+  /** When a client last deleted a topic with this name. */
+  readonly deletedMs?: number | undefined;
 }
 
 /** The partitions that a consumer has assigned to itself, and that the topic lacks. */

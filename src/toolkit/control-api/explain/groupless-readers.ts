@@ -9,11 +9,11 @@ import { partitionName } from '../../client/admin/phrases.ts';
 import type { Finding } from '../../public/explain.ts';
 import { consumerLibrary } from '../advice/libraries.ts';
 import { identity } from './attribution.ts';
-import { similarTopic } from './empty-topics.ts';
+import { deletionMs, similarTopic } from './empty-topics.ts';
 import type { Evidence } from './evidence.ts';
 import type { Inquiry } from './group-case.ts';
 import { isMisspelling } from './log-causes.ts';
-import { missingOffset } from './log-wording.ts';
+import { deletedTopic, missingOffset } from './log-wording.ts';
 import { hasRecovered, missingOffsetOf } from './missing-positions.ts';
 import { ASSIGN_REMEDY, clientAt, renameRemedy, settingFor, unreadClause } from './wording.ts';
 
@@ -74,17 +74,22 @@ export async function grouplessFindings(inquiry: Inquiry): Promise<Finding[]> {
       findings.push({ cause: 'empty-topic', problem: false, message, remedy: ASSIGN_REMEDY, topic });
     } else if (ranges.size > 0 && [...ranges.values()].every(({ endOffset }) => endOffset === 0)) {
       const similar = await similarTopic({ ...inquiry, topics: [topic] }, topic);
-      if (similar === null || !isMisspelling(topic, similar)) {
-        const isWaiting = reads.some(({ fate }) => fate.closedBy === null);
-        if (!isWaiting || FRAMEWORK_TOPIC.test(topic)) continue;
+      const isMisspelled = similar !== null && isMisspelling(topic, similar);
+      const isWaiting = reads.some(({ fate }) => fate.closedBy === null);
+      if (!isMisspelled && (!isWaiting || FRAMEWORK_TOPIC.test(topic))) continue;
+
+      const deletedMs = deletionMs(inquiry, topic);
+      if (deletedMs !== undefined) {
+        findings.push(deletedTopic({ title, nowMs: evidence.nowMs }, { topic, deletedMs, isRecreated: true }));
+      } else if (isMisspelled) {
+        const message = `${title} reads ${quoted(topic)}, which has never had a record, while ${quoted(similar)} has records.`;
+        findings.push({ cause: 'empty-topic', problem: false, message, remedy: renameRemedy(similar), topic });
+      } else {
         const message = `${title} reads ${quoted(topic)}, which has never had a record.`;
         const remedy =
           'Check that a producer writes to this topic on this broker, and waits for its sends before it exits.';
         findings.push({ cause: 'empty-topic', problem: false, message, remedy, topic });
-        continue;
       }
-      const message = `${title} reads ${quoted(topic)}, which has never had a record, while ${quoted(similar)} has records.`;
-      findings.push({ cause: 'empty-topic', problem: false, message, remedy: renameRemedy(similar), topic });
     }
   }
 

@@ -71,8 +71,28 @@ export function withheld(
   };
 }
 
-export function emptyTopic({ title }: GroupCase, facts: Emptiness): Finding {
-  const { topic, similar, problem, unread } = facts;
+export function deletedTopic(
+  { title, nowMs }: Pick<GroupCase, 'title' | 'nowMs'>,
+  { topic, deletedMs, isRecreated }: { topic: string; deletedMs: number; isRecreated: boolean },
+): Finding {
+  return {
+    cause: 'empty-topic',
+    problem: false,
+    message: paragraph(
+      `${title} reads ${quoted(topic)}, which a client deleted ${duration(Math.max(0, nowMs - deletedMs))} ago.`,
+      isRecreated && 'It was created again, and has had no record since.',
+    ),
+    remedy: 'If the consumer still needs records, delete the topic later, or produce them again.',
+    topic,
+    topicDeleted: true,
+  };
+}
+
+export function emptyTopic({ title, nowMs }: GroupCase, facts: Emptiness): Finding {
+  const { topic, similar, problem, unread, deletedMs, partitionCount } = facts;
+  if (deletedMs !== undefined && unread.length === 0)
+    return deletedTopic({ title, nowMs }, { topic, deletedMs, isRecreated: partitionCount !== null });
+
   const message = `${title} reads ${quoted(topic)}, which ${emptyState(facts)}`;
   const finding = { cause: 'empty-topic', problem, topic } as const;
   if (unread.length > 0)
@@ -112,9 +132,10 @@ export function missingOffset({ title }: Pick<GroupCase, 'title'>, facts: Missin
   };
 }
 
-function emptyState({ partitionCount, wasReset, readsOnlySome }: Emptiness): string {
+function emptyState({ partitionCount, wasReset, readsOnlySome, deletedMs }: Emptiness): string {
   if (partitionCount === null) return 'does not exist';
-  const state = wasReset ? 'has had no record since the reset' : 'has never had a record';
+  let state = wasReset ? 'has had no record since the reset' : 'has never had a record';
+  if (deletedMs !== undefined) state = 'was deleted and created again, and has had no record since';
   return readsOnlySome ? `${state} in the partitions that it reads` : state;
 }
 

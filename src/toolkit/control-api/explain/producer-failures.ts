@@ -6,6 +6,7 @@ import { operand } from '../../../base/suggestion.ts';
 import { type Remedy, remedyWith } from '../../client/admin/finding-text.ts';
 import type { KafkaEvent } from '../../public/events.ts';
 import type { Finding } from '../../public/explain.ts';
+import { deletionMs } from './empty-topics.ts';
 import { findingOf, isOfProducer, RECENT_MS, topicsIn, visibleEvents } from './event-causes.ts';
 import { kindsFor } from './event-roles.ts';
 import type { GroupCase, Inquiry } from './group-case.ts';
@@ -77,14 +78,16 @@ export async function producerFailures(inquiry: Inquiry): Promise<ProducerFailur
     const hasWritten = !mayShareId && writes.some(({ lastWriteMs = 0 }) => lastWriteMs > event.time);
     const hasRecovered = hasWritten || ofClient.some((write) => correctsName(write, event));
     const ageMs = Math.max(0, nowMs - event.time);
+    const deletedMs = isFailedLookup(event) ? deletionMs(inquiry, event.topic!) : undefined;
     const general = findingOf(event);
     const finding = {
       ...general,
-      ...remedyFor(event),
+      ...remedyFor(event, deletedMs !== undefined),
       problem: !hasRecovered && ageMs < ONGOING_MS && isCertain(all),
       message: paragraph(
         general.message,
         `This last happened ${duration(ageMs)} ago.`,
+        deletedMs !== undefined && `A client deleted the topic ${duration(Math.max(0, nowMs - deletedMs))} ago.`,
         hasRecovered && 'A client with that ID has written since.',
       ),
     };
@@ -145,11 +148,13 @@ function isCertain(repeats: readonly KafkaEvent[]): boolean {
   return kind !== 'transaction-aborted' && kind !== 'schema-rejected' && !RECOVERABLE_ERRORS.includes(error);
 }
 
-function remedyFor(event: KafkaEvent): Remedy | null {
+function remedyFor(event: KafkaEvent, wasDeleted: boolean): Remedy | null {
   const { kind, topic = '', error, setting = '' } = event;
   if (kind === 'access-denied') return null;
-  if (setting === 'auto.create.topics.enable')
-    return remedyWith('', 'If the name is right, run', ['topics', 'create', ...operand(topic, [])]);
+  if (setting === 'auto.create.topics.enable') {
+    const purpose = wasDeleted ? 'To create it again, run' : 'If the name is right, run';
+    return remedyWith('', purpose, ['topics', 'create', ...operand(topic, [])]);
+  }
   if (isFailedLookup(event))
     return { remedy: 'Use a name of up to 249 ASCII letters, digits, dots, underscores and hyphens.' };
   if (error === 'INVALID_PRODUCER_ID_MAPPING') return { remedy: 'Close the producer, and create a new one.' };

@@ -1531,6 +1531,10 @@ export const TYPES = {
       topic: { type: 'string' },
       partition: { type: 'integer' },
       offset: { type: 'integer' },
+      topicDeleted: {
+        type: 'boolean',
+        description: 'It is true if `topic` has no records because a client deleted it, and absent otherwise.',
+      },
     },
     required: ['cause', 'problem', 'message', 'remedy'],
   },

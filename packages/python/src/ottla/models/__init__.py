@@ -922,6 +922,8 @@ class Finding:
     """The words that introduce `command` in the remedy, such as "To see the brokers, run"."""
     remedy_without_command: str | None = dataclasses.field(default=None, kw_only=True)
     """The sentences of the remedy before `command_purpose`. It is absent if there is no command."""
+    topic_deleted: bool | None = dataclasses.field(default=None, kw_only=True)
+    """It is true if `topic` has no records because a client deleted it, and absent otherwise."""
 
 
 @dataclasses.dataclass(frozen=True)

@@ -17,6 +17,7 @@ public final class Finding extends Result {
   private String topic;
   private Integer partition;
   private Long offset;
+  private Boolean topicDeleted;
 
   Finding() {}
 
@@ -73,5 +74,10 @@ public final class Finding extends Result {
   /** The {@code offset} field. It may be null. */
   public @RecentlyNullable Long offset() {
     return offset;
+  }
+
+  /** It is true if {@code topic} has no records because a client deleted it, and absent otherwise. It may be null. */
+  public @RecentlyNullable Boolean topicDeleted() {
+    return topicDeleted;
   }
 }
