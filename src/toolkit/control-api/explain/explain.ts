@@ -10,6 +10,7 @@ import { listGroups } from '../../client/admin/list-groups.ts';
 import { relevantFindings, reportLinesOf } from '../../client/admin/report-lines.ts';
 import { listTransactions } from '../../client/admin/transactions/list.ts';
 import { TestkitError } from '../../public/errors.ts';
+import type { KafkaEvent } from '../../public/events.ts';
 import type { ExplainOptions, Explanation, FetchPosition, Finding } from '../../public/explain.ts';
 import { inSession, type Session } from '../session.ts';
 import { emptyAutoCreated } from './auto-created.ts';
@@ -39,6 +40,11 @@ interface Examination extends Pick<Explanation, 'findings' | 'positions'> {
   readonly subjects: readonly GroupCase[];
 }
 
+export interface Selection extends Pick<ExplainOptions, 'relevant'> {
+  /** Selects the events that no finding quotes among the latest ones, such as those that the caller has listed itself. */
+  readonly omitsEvent?: ((event: KafkaEvent) => boolean) | undefined;
+}
+
 export async function explain(caller: Session, { group, ...selection }: ExplainOptions): Promise<Explanation> {
   if (group !== undefined && !caller.permissions().allows('DESCRIBE', 'GROUP', group)) {
     const message = `This call needs the Describe permission on group ${quoted(group)}.`;
@@ -51,7 +57,7 @@ export async function explain(caller: Session, { group, ...selection }: ExplainO
 export function explainGroups(
   caller: Session,
   named: readonly string[] | null,
-  { relevant }: Pick<ExplainOptions, 'relevant'> = {},
+  { relevant, omitsEvent }: Selection = {},
 ): Promise<Explanation> {
   return inSession({ cluster: caller.cluster, caller: 'owner', signal: caller.signal }, async (owner) => {
     const [inquiry, injected] = await Promise.all([
@@ -62,7 +68,8 @@ export function explainGroups(
     ]);
     const { positions, subjects, findings: ofClients } = await examine({ ...inquiry, isAfterFailure: relevant }, named);
     const found = [...ofClients, ...(named === null ? leaderlessTopics(inquiry, subjects) : [])];
-    const findings = [...injected, ...(await withKnownFacts(inquiry, { findings: found, subjects }, named !== null))];
+    const detailed = await withKnownFacts(inquiry, { findings: found, subjects }, named !== null, omitsEvent);
+    const findings = [...injected, ...detailed];
     const rank = ({ problem, cause }: Finding): number => (problem ? 0 : cause === 'caught-up' ? 2 : 1);
     const sorted = (relevant ? relevantFindings(findings) : findings)
       .map((each) => ({ ...each, message: printable(each.message), remedy: printable(each.remedy) }))
@@ -84,10 +91,11 @@ async function withKnownFacts(
   inquiry: Inquiry,
   { findings, subjects }: Pick<Examination, 'findings' | 'subjects'>,
   isNamed: boolean,
+  omitsEvent: Selection['omitsEvent'],
 ): Promise<readonly Finding[]> {
   const lacksCause = (finding: Finding): boolean => finding.cause === 'unknown' && !isHealthy(finding);
   if (isNamed && findings.length > 0 && !findings.some(lacksCause)) return findings;
-  const events = await visibleEvents(inquiry, ALL_KINDS);
+  const events = (await visibleEvents(inquiry, ALL_KINDS)).filter((event) => !omitsEvent?.(event));
   if (findings.length === 0) return unusualEvents(events, inquiry.evidence.nowMs, null);
   const detailed = findings.map((each) => {
     const subject = lacksCause(each) && subjects.find(({ id }) => id === each.group);
