@@ -1,15 +1,18 @@
 /** Runs `ottla run`. Standard input and standard output belong to the user's command. */
 
 import { errorMessage, errorStack } from '../../base/error-text.ts';
-import { suggestionOf } from '../../base/event-text.ts';
 import { OttlaError } from '../../base/ottla-error.ts';
 import { printable } from '../../base/printable.ts';
 import { systemTimer } from '../../base/system.ts';
 import { refusalText } from '../../local/start/refusals.ts';
 import { ALL_PERMISSIONS } from '../../security/authorization/permissions.ts';
 import { type Explainer, findingLines } from '../../toolkit/client/admin/failure-findings.ts';
-import { isProblem, mostSevere } from '../../toolkit/control-api/events/severity.ts';
+import { problemList } from '../../toolkit/control-api/events/problem-list.ts';
+import { isProblem } from '../../toolkit/control-api/events/severity.ts';
+import { explainGroups } from '../../toolkit/control-api/explain/explain.ts';
 import { injectedErrors } from '../../toolkit/control-api/explain/injected-errors.ts';
+import { inSession } from '../../toolkit/control-api/session.ts';
+import type { KafkaEvent } from '../../toolkit/public/events.ts';
 import type { Backend } from '../../toolkit/public/operations.ts';
 import type { RunCommand } from '../command-line.ts';
 import { openOutput, STDERR } from '../descriptor-output.ts';
@@ -22,7 +25,6 @@ import { runInForeground } from './foreground.ts';
 import { exitAfterSignal, exitCodeOfSignal } from './signal-exit.ts';
 import { printShortcutMode, startTemporaryBroker, type TemporaryBroker } from './temporary-broker.ts';
 
-const PROBLEMS_MAX = 20;
 const NO_CONSOLE = 'this broker has no console. Add --http, and do not set ottla.http.enable to false.';
 const UNUSED_ADVICE = `\
 If a tool drops KAFKA_* and OTTLA_* variables, pass them on: passThroughEnv in Turborepo, pass_env in tox.
@@ -72,7 +74,7 @@ export async function runWithBroker(command: RunCommand): Promise<never> {
     // A person who stops the command knows why its consumers have gone.
     if (received === undefined && usage === 'client') {
       await reportInjectedErrors(managed).catch(() => undefined);
-      await reportFindings(backend, reported ?? []);
+      await reportFindings(managed, reported ?? []);
     }
   }
   if (usage === 'client') await broker.warnOfSparedClients();
@@ -98,18 +100,14 @@ function unusedWarning({ ignoredPort, ignoredListeners, httpUrl }: TemporaryBrok
   return [heading, ...causes, UNUSED_ADVICE + fixedAddress].join('\n  - ');
 }
 
-/** Returns the kinds of the events that it has listed. */
-async function reportProblems(backend: Backend): Promise<string[]> {
+/** Returns the events that it has listed. */
+async function reportProblems(backend: Backend): Promise<KafkaEvent[]> {
   const problems = (await backend('events', {})).events.filter(isProblem);
   if (problems.length === 0) return [];
-  const listed = mostSevere(problems, PROBLEMS_MAX);
-  const lines = listed
-    // The broker is about to end, so a pasted command would change another one.
-    .map((event) => ({ ...event, message: suggestionOf(event)?.summary ?? event.message }))
-    .map(({ kind, message, count }) => printable(`  ${kind}: ${message}${count > 1 ? ` (${count} times)` : ''}`));
-  const part = problems.length > lines.length ? ` (${lines.length} of ${problems.length})` : '';
-  report([`the command failed, and the broker saw these problems${part}:`, ...lines].join('\n'));
-  return listed.map(({ kind }) => kind);
+  const { lines, listed } = problemList(problems);
+  const part = problems.length > listed.length ? ` (${listed.length} of ${problems.length})` : '';
+  report([`the command failed, and the broker saw these problems${part}:`, ...lines].join('\n  '));
+  return listed;
 }
 
 /** This does not use `explain`, which may run out of time after a large test suite. */
@@ -123,9 +121,13 @@ async function reportInjectedErrors({ links }: Managed): Promise<void> {
     );
 }
 
-async function reportFindings(backend: Backend, reported: readonly string[]): Promise<void> {
-  const explain: Explainer['explain'] = (_, signal) => backend('explain', { relevant: true }, signal);
-  const omitted = [...reported, 'injected-error', 'initial-rebalance-delay'];
+async function reportFindings({ links }: Managed, listed: readonly KafkaEvent[]): Promise<void> {
+  const ids = new Set(listed.map(({ id }) => id));
+  const explain: Explainer['explain'] = (_, signal) =>
+    inSession({ cluster: links(), caller: 'owner', signal }, (session) =>
+      explainGroups(session, null, { relevant: true, omitsEvent: ({ id }) => ids.has(id) }),
+    );
+  const omitted = [...listed.map(({ kind }) => kind), 'injected-error', 'initial-rebalance-delay'];
   const lines = await findingLines({ timer: systemTimer, namesShortcuts: true, explain }, omitted);
   if (lines.length > 0)
     report(['the command failed, and the broker knows this about its consumers:', ...lines].join('\n  '));

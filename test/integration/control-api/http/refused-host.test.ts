@@ -60,7 +60,7 @@ test('a long name with control characters stays text, and leaves room for the se
   expect(message).not.toContain('\u009b');
 });
 
-test('the report of ottla run keeps it when later warnings fill the list', () => {
+test('the report of ottla run has it once, and one line for many later warnings', () => {
   const program = `
     const url = 'http://' + process.env.OTTLA_BOOTSTRAP;
     const headers = { host: 'schema-registry:8081' };
@@ -76,7 +76,9 @@ test('the report of ottla run keeps it when later warnings fill the list', () =>
   const { stderr } = spawnSync(process.execPath, [main, 'run', '--', process.execPath, '-e', program], {
     encoding: 'utf8',
   });
-  expect(stderr).toMatch(/\(20 of 26\):\n {2}request-rejected: .*"schema-registry".*ottla\.http\.allowed\.hosts/);
-  expect(stderr.match(/schema-warning: /g)).toHaveLength(19);
-  expect(stderr).toContain('s24');
+  expect(stderr.trim().split('\n').slice(-3)).toEqual([
+    expect.stringContaining('the broker saw these problems:'),
+    expect.stringMatching(/request-rejected: .*"schema-registry".*ottla\.http\.allowed\.hosts/),
+    expect.stringMatching(/schema-warning: .*s24.*24 more like it/),
+  ]);
 });
