@@ -8,9 +8,13 @@ import { expireDeadMembers } from '../control-api/chaos/agent.ts';
 import { outlastedInterval, startChaos } from '../control-api/chaos/cluster-chaos.ts';
 import type { Application } from '../control-api/chaos/workload.ts';
 import { explainDelivery } from '../control-api/delivery/explain-delivery.ts';
+import { explainGroups } from '../control-api/explain/explain.ts';
 import { callReachable } from '../control-api/link/cluster-links.ts';
-import type { Session } from '../control-api/session.ts';
+import { inSession, type Session } from '../control-api/session.ts';
+import { expireMember } from '../control-api/time/expire-member.ts';
 import type { ChaosExperimentName } from '../public/chaos.ts';
+import type { KafkaEvent } from '../public/events.ts';
+import type { Explanation } from '../public/explain.ts';
 import type { Backend } from '../public/operations.ts';
 import type { RecordData } from '../public/records.ts';
 
@@ -30,12 +34,21 @@ export interface CheckedCluster {
   outlastedInterval(chaosId: string): Promise<string | null>;
   /** Removes the group members whose connections have closed. */
   removeDeadMembers(): Promise<unknown>;
+  /** Removes a member that the check has killed. The broker records that as its own doing, and not as a missed timeout. */
+  removeKilledMember(member: { group: string; memberId: string }): Promise<unknown>;
+  /** Explains all groups, and quotes neither the listed events nor the check's own removals of members. */
+  explain(listed: readonly KafkaEvent[], signal: AbortSignal): Promise<Explanation>;
   /** Returns what the brokers saw of a record during the latest run of chaos. */
   historyOf(record: Case): Promise<readonly string[]>;
   assignorOf(groups: readonly string[]): Promise<string | null>;
 }
 
 export function checkedCluster(session: Session, backend: Backend): CheckedCluster {
+  // The removal of a killed member is no part of a record's history, unlike an earlier one by an experiment.
+  const killedMs = new Map<unknown, number>();
+  const followsKill = (event: KafkaEvent): boolean =>
+    isOwnRemoval(event) && event.time >= (killedMs.get(event.details['member']) ?? Infinity);
+
   return {
     session,
     backend,
@@ -45,11 +58,25 @@ export function checkedCluster(session: Session, backend: Backend): CheckedClust
       (await startChaos(session, { experiments, crash: true }, application)).id,
     outlastedInterval: (id) => outlastedInterval(session, id),
     removeDeadMembers: () => callReachable(session.cluster, expireDeadMembers, null, DISCONNECT_MS),
-    // The check itself expires the members that it has killed.
-    historyOf: async (record) =>
-      (await explainDelivery(session, [record], 'session-timeout')).timelines[0]?.lines ?? [],
+    removeKilledMember: (member) => {
+      killedMs.set(member.memberId, session.clock.nowMs());
+      return expireMember(session, { ...member, cause: 'chaos' });
+    },
+    explain: (listed, signal) => {
+      const omitsEvent = (event: KafkaEvent): boolean =>
+        isOwnRemoval(event) || listed.some(({ id }) => id === event.id);
+      return inSession({ cluster: session.cluster, caller: 'owner', signal }, (owner) =>
+        explainGroups(owner, null, { omitsEvent }),
+      );
+    },
+    historyOf: async (record) => (await explainDelivery(session, [record], followsKill)).timelines[0]?.lines ?? [],
     assignorOf: (groups) => assignorOf(session, groups),
   };
+}
+
+/** Whether the event is the check's own removal of a member, or the rebalance that follows it. */
+export function isOwnRemoval({ details }: KafkaEvent): boolean {
+  return details['cause'] === 'chaos';
 }
 
 async function readTopic(session: Session, topic: string, keyFormat?: BinaryFormat): Promise<RecordData[]> {

@@ -2,6 +2,7 @@
 import { errorMessage } from '../../base/error-text.ts';
 import { counted } from '../../base/phrases.ts';
 import { isProblem, mostSevere } from '../control-api/events/severity.ts';
+import { isOwnRemoval } from './cluster.ts';
 import { misdirected, unreachable } from './dependency.ts';
 import { uncomparedNotes } from './pass.ts';
 import { findingLinesOf } from './stuck-service.ts';
@@ -69,11 +70,10 @@ async function brokerNotes(
 ): Promise<string[]> {
   const showsEvents = !hasWorked && cause !== 'broker-unavailable' && cause !== 'slow-handler';
   const events = showsEvents ? (await trial.cluster.backend('events', {})).events : [];
-  // The check itself removes the members of dead processes.
-  const unintended = events.filter((each) => isProblem(each) && each.details['cause'] !== 'chaos');
+  const unintended = events.filter((each) => isProblem(each) && !isOwnRemoval(each));
   const problems = mostSevere(unintended, PROBLEMS_MAX);
   const notes = problems.map(({ message }) => `The broker saw: ${message}`);
   if (cause === 'partial' || cause === 'experiment-missed') return notes;
   const omitted = [String(cause), ...problems.map(({ kind }) => kind)];
-  return [...notes, ...(explanation ?? (await findingLinesOf(trial, omitted)))];
+  return [...notes, ...(explanation ?? (await findingLinesOf(trial, omitted, problems)))];
 }

@@ -3,6 +3,7 @@ import { findingLines } from '../client/admin/failure-findings.ts';
 import { partitionName } from '../client/admin/phrases.ts';
 import { remedyFor } from '../control-api/advice/remedies.ts';
 import { TestkitError } from '../public/errors.ts';
+import type { KafkaEvent } from '../public/events.ts';
 import type { Experiment } from './experiment.ts';
 import type { Offsets } from './feeder.ts';
 import type { Progress } from './progress.ts';
@@ -46,9 +47,13 @@ export async function explainStuckService(
 }
 
 /** Returns what `explain` finds, without the check's own faults and kills, and without the progress that it expects. */
-export function findingLinesOf({ cluster, service }: Trial, omitted: readonly string[] = []): Promise<string[]> {
+export function findingLinesOf(
+  { cluster, service }: Trial,
+  omitted: readonly string[] = [],
+  listed: readonly KafkaEvent[] = [],
+): Promise<string[]> {
   const ownDoing = service.endCount > 0 ? ['no-members'] : [];
-  return findingLines({ timer: cluster.session.timer, explain: (...args) => cluster.backend('explain', ...args) }, [
+  return findingLines({ timer: cluster.session.timer, explain: (_, signal) => cluster.explain(listed, signal) }, [
     'fault-hit',
     'caught-up',
     ...ownDoing,

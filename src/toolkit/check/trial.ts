@@ -230,7 +230,7 @@ export class Trial implements Subject {
     // The new processes would otherwise wait for the sessions of the old ones to time out.
     for (const { id: group, members } of groups) {
       for (const { memberId } of members)
-        await this.cluster.backend('expireMember', { group, memberId }).catch(ignoreMissing);
+        await this.cluster.removeKilledMember({ group, memberId }).catch(ignoreMissing);
     }
   }
 

@@ -148,7 +148,6 @@ export class ModelCluster implements CheckedCluster {
         committedOffset: this.committed.get(partition) ?? null,
       })),
     }),
-    expireMember: () => this.removeDeadMembers(),
     seekGroup: ({ partition, to }) => this.committed.set(partition, to.offset),
     addFault: (rule) => {
       const id = `fault-${this.#ids++}`;
@@ -192,6 +191,14 @@ export class ModelCluster implements CheckedCluster {
 
   async removeDeadMembers() {
     for (const member of this.members) if (member.isOver) this.remove(member, 'member-timed-out');
+  }
+
+  removeKilledMember() {
+    return this.removeDeadMembers();
+  }
+
+  explain() {
+    return this.backend('explain', {});
   }
 
   async historyOf() {

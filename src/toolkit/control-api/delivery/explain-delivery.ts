@@ -2,6 +2,7 @@
 
 import { CLUSTER_RESOURCE_NAME } from '../../../security/authorization/acl-types.ts';
 import type { DeliveryHistory, RecordPath } from '../../client/delivery/record-path.ts';
+import type { KafkaEvent } from '../../public/events.ts';
 import { reusedSequenceNotes } from '../advice/cluster-advice.ts';
 import { askAll, nullIfRefused } from '../broker-insight.ts';
 import { latestRun } from '../chaos/cluster-chaos.ts';
@@ -23,7 +24,7 @@ export async function untestedNotes({ cluster, caller }: Session): Promise<strin
 export async function explainDelivery(
   session: Session,
   paths: readonly RecordPath[],
-  hiddenCause?: string,
+  hidesEvent?: (event: KafkaEvent) => boolean,
 ): Promise<DeliveryHistory> {
   const { cluster, caller } = session;
   const permissions = cluster.home.permissionsOf(caller);
@@ -41,9 +42,7 @@ export async function explainDelivery(
     askAll(cluster, readEvents, { caller, filter, after: null, limit: null }),
   ]);
 
-  const groupEvents = pages
-    .flatMap((page) => page?.events ?? [])
-    .filter(({ details }) => !hiddenCause || details['cause'] !== hiddenCause);
+  const groupEvents = pages.flatMap((page) => page?.events ?? []).filter((event) => !hidesEvent?.(event));
 
   const isVisible = ({ group, transaction }: Observation): boolean =>
     (group === undefined || permissions.allowsSilently('DESCRIBE', 'GROUP', group)) &&

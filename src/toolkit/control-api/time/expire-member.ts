@@ -4,6 +4,7 @@ import { memberKey } from '../../../apis/pipeline/client-presence.ts';
 import { Removals } from '../../../apis/pipeline/member-watch.ts';
 import { quoted } from '../../../base/phrases.ts';
 import type { MemberExpiry } from '../../../coordinator/group/commands.ts';
+import type { ExpiryCause } from '../../../coordinator/group/group-events.ts';
 import type { ErrorName } from '../../../wire/errors.ts';
 import { unknownGroup } from '../../client/admin/membership.ts';
 import { suggestion } from '../../client/checked-input.ts';
@@ -14,12 +15,12 @@ import type { NodeOperation } from '../link/cluster-links.ts';
 import { wasRemovedByReset } from '../reset/dead-clients.ts';
 import type { Session } from '../session.ts';
 
-type Member = Input<'expireMember'>;
+type Member = Input<'expireMember'> & { readonly cause?: ExpiryCause };
 
 export const expireInGroup: NodeOperation<Member, MemberExpiry | ErrorName> = {
   name: 'time.expireMember',
-  async run(node, { group, memberId }) {
-    const result = await node.groups.expireMember(group, memberId);
+  async run(node, { group, memberId, cause }) {
+    const result = await node.groups.expireMember(group, memberId, cause);
     // Tests written for releases whose reset kept dead members expire them after the reset.
     const wasRemoved =
       wasRemovedByReset(node, group, memberId) || node.lasting(Removals).members.has(memberKey(group, memberId));
