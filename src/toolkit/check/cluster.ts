@@ -66,7 +66,7 @@ export function checkedCluster(session: Session, backend: Backend): CheckedClust
       const omitsEvent = (event: KafkaEvent): boolean =>
         isOwnRemoval(event) || listed.some(({ id }) => id === event.id);
       return inSession({ cluster: session.cluster, caller: 'owner', signal }, (owner) =>
-        explainGroups(owner, null, { omitsEvent }),
+        explainGroups(owner, null, { relevant: true, omitsEvent }),
       );
     },
     historyOf: async (record) => (await explainDelivery(session, [record], followsKill)).timelines[0]?.lines ?? [],
