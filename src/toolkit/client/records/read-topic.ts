@@ -8,6 +8,8 @@ import { TestkitError } from '../../public/errors.ts';
 import type { FilterFailures } from '../../public/filters.ts';
 import type { Input } from '../../public/operations.ts';
 import type { RecordData } from '../../public/records.ts';
+import { locate, logRanges } from '../admin/log-offsets.ts';
+import { partitionName } from '../admin/phrases.ts';
 import { PollTimeoutError } from '../admin/polling.ts';
 import type { ClientSession } from '../client-session.ts';
 import { failuresSentence } from '../filter/failures.ts';
@@ -122,7 +124,9 @@ async function collect(
     session.onResultBytes?.(sink.memoryBytes + pollBytes);
     if (isLate && sink.count < atLeast) {
       const searched = matcher === null ? [] : searchSentences(readCount, matcher.failures);
-      const sentences = [...searched, ...observations(reader, readCount), ...(await failedWrites(session, topic))];
+      const observed = observations(reader);
+      if (observed.length === 0 && readCount === 0) observed.push(...(await deletions(session, topic, reader)));
+      const sentences = [...searched, ...observed, ...(await failedWrites(session, topic))];
       throw recordsTimeout(query, sink.count, sentences);
     }
   }
@@ -169,7 +173,7 @@ async function decodedRecords(
 }
 
 /** Describes what the topic holds in place of the expected records. */
-function observations(reader: Reader, readCount: number): string[] {
+function observations(reader: Reader): string[] {
   const blocked = reader.progress.filter(({ openTransactionOffset }) => openTransactionOffset !== null);
   const sentences: string[] = [];
   if (blocked.length > 0 && reader.isolation === 'read_committed') {
@@ -182,10 +186,25 @@ function observations(reader: Reader, readCount: number): string[] {
     );
   }
   if (reader.abortedCount > 0) sentences.push(`Aborted transactions hold ${counted(reader.abortedCount, 'record')}.`);
-  if (sentences.length === 0 && readCount === 0 && reader.progress.some(({ offset }) => offset > 0)) {
-    sentences.push('Its earlier records have been deleted.');
-  }
   return sentences;
+}
+
+/** The records that a reset removed were an earlier test's, so they are not what the caller is missing. */
+async function deletions({ client }: ClientSession, topic: string, { progress }: Reader): Promise<string[]> {
+  if (progress.every(({ offset }) => offset === 0)) return [];
+  const home = client.insight?.home;
+  if (home === undefined) return ['Its earlier records were removed, perhaps by retention, a trim or a reset.'];
+
+  // The reader's own offset does not show where the log starts, because it may have passed a transaction's marker.
+  const ranges = await locate(client, [topic])
+    .then(({ located }) => logRanges(client, located))
+    .catch(() => null);
+  const resetOffsets = await home.resetOffsets(topic);
+  const hasLostRecords = progress.some(
+    ({ partition }) =>
+      (ranges?.get(partitionName({ topic, partition }))?.startOffset ?? 0) > (resetOffsets.get(partition) ?? 0),
+  );
+  return hasLostRecords ? ['Its earlier records have been deleted.'] : [];
 }
 
 /** Describes why the expected records may not have been written. */
