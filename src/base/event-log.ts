@@ -85,8 +85,8 @@ export interface RecordedEvent {
   readonly explanation: string;
   /** The resources that the explanation names. */
   readonly resources?: readonly NamedResource[];
-  /** The ranges of the explanation that may name other resources. */
-  readonly unchecked?: readonly (readonly [start: number, end: number])[];
+  /** The ranges of the explanation that may name other resources. That of an aside has the only one that it names. */
+  readonly unchecked?: readonly (readonly [start: number, end: number, about?: NamedResource])[];
   readonly fields: Readonly<Record<string, unknown>>;
   readonly suggestion?: EventSuggestion;
 }
@@ -239,12 +239,14 @@ export class EventLog implements EventSink {
 
 function recordedText(explanation: EventText | string): Omit<RecordedEvent, 'fields'> {
   const resources: NamedResource[] = [];
-  const ranges: [start: number, end: number][] = [];
+  const ranges: [start: number, end: number, about?: NamedResource][] = [];
   let whole = '';
   for (const part of (explanation instanceof EventText ? explanation : unchecked(explanation)).parts) {
     if (whole.length > EXPLANATION_LENGTH_MAX) break;
     if (part.resource !== undefined) resources.push([part.resource[0], fieldText(part.resource[1])]);
     if (part.isUnchecked) ranges.push([whole.length, whole.length + part.text.length]);
+    if (part.about !== undefined)
+      ranges.push([whole.length, whole.length + part.text.length, [part.about[0], fieldText(part.about[1])]]);
     whole += part.text;
   }
   return {

@@ -13,6 +13,8 @@ interface Part {
   readonly resource?: NamedResource;
   /** The text was written elsewhere, so it may name anything. */
   readonly isUnchecked?: true;
+  /** Only a caller that may describe this resource sees the text. */
+  readonly about?: NamedResource;
 }
 
 export class EventText {
@@ -66,6 +68,11 @@ export function plain(value: string): EventText {
 /** A string that may name anything, such as an error message or a client's reason. It is hidden from most callers. */
 export function unchecked(value: string): EventText {
   return new EventText([{ text: value, isUnchecked: true }]);
+}
+
+/** A remark that names only this resource. A caller that may not describe it sees the event without the remark. */
+export function aside(about: NamedResource, value: string): EventText {
+  return new EventText([{ text: value, about }]);
 }
 
 export function joined(texts: readonly EventText[], separator: string): EventText {

@@ -70,9 +70,9 @@ export class EventView {
     if (!isVisible(event, permissions) || !resources.every((each) => mayDescribe(permissions, each))) return null;
     if (KINDS_WITHOUT_RESOURCES.has(event.kind)) return event;
     let message = explanation;
-    for (const [start, end] of unchecked.toReversed()) {
-      if (!this.#isHarmless(explanation.slice(start, end)))
-        message = message.slice(0, start) + HIDDEN + message.slice(end);
+    for (const [start, end, about] of unchecked.toReversed()) {
+      const isShown = about ? mayDescribe(permissions, about) : this.#isHarmless(explanation.slice(start, end));
+      if (!isShown) message = message.slice(0, start) + (about ? '' : HIDDEN) + message.slice(end);
     }
     const details = Object.entries(event.details).filter(
       ([name, value]) => SAFE_DETAILS.has(name) || this.#isHarmless(value, message),
