@@ -55,12 +55,12 @@ export class Read {
   outOfRangeOffset = -1;
   outOfRangeMs = 0;
 
-  constructor(context: RequestContext, topicId: string, partition: number) {
-    this.client = notedClient(context);
-    this.fate = context.connection.fate!;
-    this.topicId = topicId;
-    this.partition = partition;
-    this.firstMs = context.receivedAtMs;
+  constructor(origin: Pick<Read, 'client' | 'fate' | 'topicId' | 'partition' | 'firstMs'>) {
+    this.client = origin.client;
+    this.fate = origin.fate;
+    this.topicId = origin.topicId;
+    this.partition = origin.partition;
+    this.firstMs = origin.firstMs;
   }
 }
 
@@ -76,12 +76,25 @@ export class FetchNotes {
   readonly #listings = new Map<string, { readonly fate: ConnectionFate; readonly isOnlyEnd: boolean }>();
   #sweptMs = 0;
 
-  clear(nowMs: number): void {
+  /**
+   * A fetch that is waiting will deliver the next test's records, and one that the reset woke has delivered the restored
+   * ones. Their consumers may fail without fetching again, so these fetches stay noted.
+   */
+  reset(nowMs: number, resetOffsetOf: (read: Read) => Offset): void {
+    const isCurrent = (read: Read): boolean =>
+      read.isWaiting || (read.hasRecords && read.deliveredEndOffset > resetOffsetOf(read));
+    const kept = this.reads.filter((read) => read.fate.closedBy === null && isCurrent(read));
+
     this.completeFromMs = nowMs;
     this.reads = [];
     this.#byConnection = new WeakMap();
     this.#listedEnds.clear();
     this.#listings.clear();
+
+    for (const read of kept) {
+      forgetEarlierFetches(read);
+      this.#insert(read);
+    }
   }
 
   /** `endOffset` is null if the client asked for another offset than the end. */
@@ -140,13 +153,28 @@ export class FetchNotes {
       });
       if (this.reads.length >= READS_MAX) return undefined;
     }
-    const read = new Read(context, topicId, partition);
+    const fate = context.connection.fate!;
+    const read = new Read({ client: notedClient(context), fate, topicId, partition, firstMs: context.receivedAtMs });
     read.listedOnlyEnd = this.#listings.get(readerKey(read.client, topicId, partition))?.isOnlyEnd === true;
+    this.#insert(read);
+    return read;
+  }
+
+  #insert(read: Read): void {
+    const { topicId, partition } = read;
     const topics = this.#byConnection.get(read.fate) ?? new Map<string, Map<number, Read>>();
     this.#byConnection.set(read.fate, topics.set(topicId, (topics.get(topicId) ?? new Map()).set(partition, read)));
     this.reads.push(read);
-    return read;
   }
+}
+
+/** The note is changed in place, because a waiting fetch refers to it. */
+function forgetEarlierFetches(read: Read): void {
+  const { hasRecords, deliveredEndOffset, deliveredMs } = read;
+  const { lastMs, offset, waitMs, isWaiting, minBytes, isReadCommitted, fetchedLikeKafkaGo } = read;
+  const latestFetch = { lastMs, offset, waitMs, isWaiting, minBytes, isReadCommitted, fetchedLikeKafkaGo };
+  Object.assign(read, new Read(read), latestFetch);
+  if (hasRecords) noteDelivery(read, deliveredEndOffset, deliveredMs);
 }
 
 /** The results begin with those of `reads`, in the same order. A throttled response is not sent, so it is no delivery. */
@@ -172,26 +200,33 @@ export function noteResults(
     if (!isSent || records.length < batch.RECORD_BATCH_OVERHEAD || batch.sizeInBytes(records, 0) > records.length)
       continue;
 
-    if (offset <= read.deliveredOffset || read.deliveredOffset < 0) {
-      if (offset !== read.returnOffset) {
-        read.returnOffset = offset;
-        read.returnCount = offset === read.deliveredOffset ? 1 : 0;
-        read.firstReturnMs = offset === read.deliveredOffset ? read.deliveredMs : nowMs;
-        if (read.lowestOffset < 0 || offset < read.lowestOffset) read.lowestOffset = offset;
-      }
-      read.returnCount++;
-      read.thirdLastReturnMs = read.secondLastReturnMs;
-      read.secondLastReturnMs = read.lastReturnMs;
-      read.lastReturnMs = nowMs;
-    }
-
-    if (nowMs - read.deliveredMs > IDLE_MS) {
-      read.resumedOffset = offset;
-      read.resumedMs = nowMs;
-    }
-    read.deliveredEndOffset = highWatermark;
-    read.hasRecords = true;
-    read.deliveredOffset = offset;
-    read.deliveredMs = nowMs;
+    // Only after a reset does a fetch below the start of the log return records, and they begin at that start.
+    read.offset = Math.max(offset, logStartOffset);
+    noteDelivery(read, highWatermark, nowMs);
   }
+}
+
+function noteDelivery(read: Read, highWatermark: Offset, nowMs: number): void {
+  const { offset } = read;
+  if (offset <= read.deliveredOffset || read.deliveredOffset < 0) {
+    if (offset !== read.returnOffset) {
+      read.returnOffset = offset;
+      read.returnCount = offset === read.deliveredOffset ? 1 : 0;
+      read.firstReturnMs = offset === read.deliveredOffset ? read.deliveredMs : nowMs;
+      if (read.lowestOffset < 0 || offset < read.lowestOffset) read.lowestOffset = offset;
+    }
+    read.returnCount++;
+    read.thirdLastReturnMs = read.secondLastReturnMs;
+    read.secondLastReturnMs = read.lastReturnMs;
+    read.lastReturnMs = nowMs;
+  }
+
+  if (nowMs - read.deliveredMs > IDLE_MS) {
+    read.resumedOffset = offset;
+    read.resumedMs = nowMs;
+  }
+  read.deliveredEndOffset = highWatermark;
+  read.hasRecords = true;
+  read.deliveredOffset = offset;
+  read.deliveredMs = nowMs;
 }

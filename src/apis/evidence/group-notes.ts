@@ -1,6 +1,7 @@
 /** Notes what the clients of each group have told its coordinator, and who has logged in, for `explain`. The notes outlive the clients. */
-import { TEXT_LENGTH_MAX } from '../../base/event-log.ts';
+import { fieldText, TEXT_LENGTH_MAX } from '../../base/event-log.ts';
 import type { TopicPartition } from '../../base/topic-partition.ts';
+import type { TopicImage } from '../../metadata/metadata-image.ts';
 import type { ConnectionFate } from '../../wire/connection-context.ts';
 import type { ErrorName } from '../../wire/errors.ts';
 import type { RequestContext } from '../handler.ts';
@@ -18,8 +19,11 @@ const CONNECTIONS_PER_CLAIM_MAX = 4;
 export interface Claim {
   readonly group: string;
   readonly client: NotedClient;
+  readonly topic: string;
   readonly topicId: string;
   readonly partition: number;
+  /** Whether a reset has kept it. It then also applies to a later topic of the same name. */
+  isKept?: boolean;
   readonly firstMs: number;
   lastMs: number;
   fates: ConnectionFate[];
@@ -80,6 +84,22 @@ export interface Login extends NotedClient {
   readonly timeMs: number;
 }
 
+export interface LiveMember {
+  readonly groupId: string;
+  readonly memberId: string;
+  readonly clientId: string;
+}
+
+/** The fields of a claim whose client has looked up no offset, and has had no error. */
+const WITHOUT_RESULTS = {
+  foundOffset: -1,
+  foundMs: 0,
+  noOffsetFromMs: 0,
+  noOffsetUntilMs: 0,
+  error: 'NONE',
+  errorMs: 0,
+} as const;
+
 export class GroupNotes {
   readonly claims = new Map<string, Claim>();
   readonly members = new Map<string, MemberNote>();
@@ -93,9 +113,33 @@ export class GroupNotes {
   readonly #loggedIn = new WeakSet<ConnectionFate>();
   onActivity: (() => void) | null = null;
 
-  clear(): void {
-    for (const notes of [this.claims, this.members, this.shareStarts, this.logins, this.transactionalIds, this.logged])
-      notes.clear();
+  /**
+   * A member that survives a reset neither joins nor looks up its offsets again, so its note and its claims stay. An open
+   * connection is not enough, because the notes of a shared admin client would then outlive every reset.
+   */
+  reset(live: readonly LiveMember[]): void {
+    for (const notes of [this.shareStarts, this.logins, this.transactionalIds, this.logged]) notes.clear();
+
+    const members = new Set(live.map(({ groupId, memberId }) => memberKey(groupId, memberId)));
+    for (const key of this.members.keys()) if (!members.has(key)) this.members.delete(key);
+
+    const clients = new Set(live.map(({ groupId, clientId }) => memberKey(groupId, fieldText(clientId))));
+    const seen = new Set<string>();
+    for (const [key, claim] of [...this.claims].reverse()) {
+      const { group, client, topic, partition, fates } = claim;
+      const isLive = clients.has(memberKey(group, client.clientId)) && fates.some(({ closedBy }) => closedBy === null);
+      // A topic that each test creates again leaves a claim each time, of which the latest is enough.
+      const name = memberKey(group, readerKey(client, topic, partition));
+      // The offset that it once found would make the records that it has read since then look lost or skipped.
+      if (isLive && !seen.has(name)) Object.assign(claim, WITHOUT_RESULTS, { isKept: true });
+      else this.claims.delete(key);
+      if (isLive) seen.add(name);
+    }
+  }
+
+  /** Returns the note of a client that has only looked for the coordinator, and makes it again if it was forgotten. */
+  restored(context: RequestContext, { group }: MemberNote): MemberNote | undefined {
+    return this.members.get(memberKey(group, context.clientId ?? '')) ?? this.memberOf(context, group, '');
   }
 
   /** @platformatic/kafka reports its name only on its first connection. */
@@ -117,7 +161,7 @@ export class GroupNotes {
     addBounded(this.transactionalIds, transactionalId, receivedAtMs, MEMBERS_MAX);
   }
 
-  claimOf(context: RequestContext, group: string, topicId: string, partition: number): Claim | undefined {
+  claimOf(context: RequestContext, group: string, { name, topicId }: TopicImage, partition: number): Claim | undefined {
     if (!this.#admits(context, group)) return undefined;
     const client = notedClient(context);
     const key = `${group.length} ${group} ${readerKey(client, topicId, partition)}`;
@@ -129,20 +173,16 @@ export class GroupNotes {
         {
           group,
           client,
+          topic: name,
           topicId,
           partition,
           firstMs: context.receivedAtMs,
           lastMs: 0,
           fates: [],
-          foundOffset: -1,
-          foundMs: 0,
-          noOffsetFromMs: 0,
-          noOffsetUntilMs: 0,
           committedOffset: -1,
           committedMs: 0,
           progressMs: 0,
-          error: 'NONE',
-          errorMs: 0,
+          ...WITHOUT_RESULTS,
         },
         CLAIMS_MAX,
       );

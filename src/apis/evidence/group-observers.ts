@@ -91,7 +91,7 @@ export function groupObservers(
     code = 0,
   ): Claim | undefined => {
     const error = errorName(code);
-    const claim = NOTED_RESULTS.has(error) ? notes.claimOf(context, group, topic.topicId, partition) : undefined;
+    const claim = NOTED_RESULTS.has(error) ? notes.claimOf(context, group, topic, partition) : undefined;
     if (claim !== undefined && claim.error !== error) Object.assign(claim, { error, errorMs: claim.lastMs });
     return error === 'NONE' ? claim : undefined;
   };
@@ -166,7 +166,13 @@ export function groupObservers(
       const missing = topics.filter(
         ({ errorCode }) => errorCode && errorName(errorCode) === 'UNKNOWN_TOPIC_OR_PARTITION',
       );
-      if (missing.length > 0) lookedUp(context, { missing: bounded(missing.map(({ name }) => name ?? '')) });
+      if (missing.length === 0) return;
+
+      // A consumer that waits for its topic keeps asking for it after a reset, but does not look for its coordinator again.
+      const names = missing.map(({ name }) => name ?? '');
+      const { note, missing: earlier } = lookups.get(context.connection) ?? {};
+      const isRepeated = note !== undefined && names.some((name) => earlier?.includes(name));
+      lookedUp(context, { missing: bounded(names), note: isRepeated ? notes.restored(context, note) : note });
     }),
 
     observerOf(initProducerIdRequest, initProducerIdResponse, ({ transactionalId }, { errorCode }, context) => {

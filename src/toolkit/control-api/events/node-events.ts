@@ -3,7 +3,7 @@
 import { AutoCreatedTopics } from '../../../apis/evidence/auto-created-topics.ts';
 import { DelayNotes } from '../../../apis/evidence/delay-notes.ts';
 import { FetchNotes } from '../../../apis/evidence/fetch-notes.ts';
-import { GroupNotes } from '../../../apis/evidence/group-notes.ts';
+import { GroupNotes, type LiveMember } from '../../../apis/evidence/group-notes.ts';
 import { RaceNotes } from '../../../apis/evidence/race-notes.ts';
 import { fieldText, type RecordedEvent } from '../../../base/event-log.ts';
 import { SUBJECT_FIELDS } from '../../../base/event-subjects.ts';
@@ -76,19 +76,35 @@ export const watchEvents: NodeOperation<Position, null> = {
   },
 };
 
-/** Forgets the broker's events and its notes for `advice` and `explain`. Cursors stay valid. */
-export const clearEvidence: NodeOperation<null, null> = {
+/** The groups that had members at the latest reset. Every broker has them, because any may serve the next reset. */
+class GroupsAtReset {
+  ids: readonly string[] = [];
+}
+
+/**
+ * Forgets the broker's events and its notes for `advice` and `explain`, except those of the given members and of current
+ * fetches. Cursors stay valid. Returns the groups that had members at the previous reset. A broker of an earlier release
+ * sends and returns null.
+ */
+export const clearEvidence: NodeOperation<readonly LiveMember[] | null, readonly string[] | null> = {
   name: 'events.clear',
   worksWhileDown: true,
-  run(node) {
+  run(node, members) {
     node.events.recent.clear();
     node.habits.clear();
-    node.lasting(FetchNotes).clear(node.clock.nowMs());
-    node.lasting(GroupNotes).clear();
+    node.lasting(FetchNotes).reset(node.clock.nowMs(), ({ topicId, partition }) => {
+      const found = node.partitions.find(node.image().topicsById.get(topicId)?.name ?? '', partition);
+      return typeof found === 'string' ? Number.POSITIVE_INFINITY : found.resetOffset;
+    });
+    node.lasting(GroupNotes).reset(members ?? []);
     node.lasting(RaceNotes).clear();
     node.lasting(DelayNotes).clear();
     node.lasting(AutoCreatedTopics).idsByName.clear();
-    return null;
+
+    const groups = node.lasting(GroupsAtReset);
+    const previous = groups.ids;
+    groups.ids = [...new Set(members?.map(({ groupId }) => groupId))];
+    return previous;
   },
 };
 

@@ -117,7 +117,10 @@ export async function gatherEvidence(owner: Session): Promise<Evidence> {
     const topic = topicsById.get(note.topicId)?.name;
     return topic === undefined ? [] : [{ ...note, topic }];
   };
-  const claims = brokers.flatMap((broker) => broker.claims.flatMap(named));
+  // A member that outlives a reset may read a recreated topic without looking up its offsets again.
+  const namedClaim = (claim: Claim): Claim[] =>
+    claim.isKept && !topicsById.has(claim.topicId) ? [{ ...claim, committedOffset: -1 }] : named(claim);
+  const claims = brokers.flatMap((broker) => broker.claims.flatMap(namedClaim));
   const held = assigned.flatMap(({ assignment, ...member }) =>
     assignment.flatMap(({ topic, partitions }) => partitions.map((partition) => ({ ...member, topic, partition }))),
   );

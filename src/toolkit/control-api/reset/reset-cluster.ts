@@ -7,11 +7,13 @@
  * Each step is one call to every broker. All steps are repeated if a broker dies or a leader changes between them.
  */
 
-import { plain } from '../../../base/event-text.ts';
+import { aside, joined, plain, text, unchecked } from '../../../base/event-text.ts';
 import { groupedBy } from '../../../base/grouped-by.ts';
+import { counted, quoted } from '../../../base/phrases.ts';
 import { isInternalTopic } from '../../../base/topic-name.ts';
 import type { Input } from '../../public/operations.ts';
 import { resetChaos } from '../chaos/cluster-chaos.ts';
+import { listParticipants } from '../clients/disconnected-clients.ts';
 import { clearEvidence } from '../events/node-events.ts';
 import { resetKdc } from '../kdc/cluster-kdc.ts';
 import { callReachable, type NodeOperation, type TestkitNode } from '../link/cluster-links.ts';
@@ -38,6 +40,8 @@ import {
 import { startupSnapshot } from './startup-snapshot.ts';
 import { allFinished, notReady, STEP_TIMEOUT_MS } from './step-waits.ts';
 import type { StoredSnapshot } from './stored-snapshot.ts';
+
+const NAMED_GROUPS_MAX = 5;
 
 export async function resetCluster(session: Session, input: Input<'reset'>): Promise<null> {
   const { snapshot: id = STARTUP_ID, deleteTopics = false, schemas = false } = input;
@@ -84,8 +88,11 @@ export async function resetCluster(session: Session, input: Input<'reset'>): Pro
       await restore(own, cluster, snapshot, { snapshotId: id, deleteTopics, keptTopics });
       if (restoresSchemas && !isRegistryKept) await restoreSchemas(own, snapshot, startup);
 
-      await callReachable(links, clearEvidence, null);
-      report(cluster.home, session, id);
+      const participants = (await cluster.callAll(listParticipants, null)).flat();
+      const members = participants.flatMap(({ participant }) => ('groupId' in participant ? participant : []));
+      const emptiedGroups = new Set((await callReachable(links, clearEvidence, members)).flatMap((ids) => ids ?? []));
+      for (const { groupId } of members) emptiedGroups.delete(groupId);
+      report(cluster.home, session, id, [...emptiedGroups].sort());
     }),
   );
   return null;
@@ -144,12 +151,23 @@ async function restore(
   assertAllCoordinated(image, (await cluster.callAll(finishReset, { ...step, topics })).flat());
 }
 
-function report({ events }: TestkitNode, { caller }: Session, id: string): void {
+/** A service that died in an earlier test leaves no other trace, because the reset removes its group and its events. */
+function report({ events }: TestkitNode, { caller }: Session, id: string, emptiedGroups: readonly string[]): void {
   const target = id === STARTUP_ID ? 'its state at startup' : `snapshot ${id}`;
+  const sentences = [plain(`The cluster was reset to ${target}, and earlier events were removed.`)];
+  for (const group of emptiedGroups.slice(0, NAMED_GROUPS_MAX)) {
+    sentences.push(
+      aside(['GROUP', group], ` Group ${quoted(group)} had members at the previous reset, and has none now.`),
+    );
+  }
+  const othersCount = emptiedGroups.length - NAMED_GROUPS_MAX;
+  if (othersCount > 0)
+    sentences.push(text` ${unchecked(`The same applies to ${counted(othersCount, 'more group')}.`)}`);
+
   events.report({
     kind: 'reset',
     message: 'reset the cluster',
-    explanation: plain(`The cluster was reset to ${target}, and earlier events were removed.`),
+    explanation: joined(sentences, ''),
     fields: { snapshot: id, principal: caller === 'owner' ? undefined : caller.principal },
   });
 }

@@ -93,7 +93,7 @@ test('the notes are bounded, and say from when they are complete', () => {
     fetchOffset: 0,
   }));
   fetches.begin({}, context, partitions);
-  for (const { partition } of partitions) groups.claimOf(context, 'g', 'id', partition);
+  for (const { partition } of partitions) groups.claimOf(context, 'g', { name: 't', topicId: 'id' }, partition);
   expect([fetches.reads.length, fetches.completeFromMs, groups.claims.size]).toEqual([READS_MAX, 5000, CLAIMS_MAX]);
   context.connection.fate.closedBy = 'client';
   fetches.begin({}, contextAt(9000), partitions.slice(0, 1));
