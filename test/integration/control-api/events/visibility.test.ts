@@ -9,8 +9,38 @@ import { askBroker } from '../../../support/clients/streams-member.ts';
 import { VirtualTime } from '../../../support/disks/logs.ts';
 import { until } from '../../../support/until.ts';
 import { wireClient } from '../faults/wire-client.ts';
+import { coordinatorOf } from '../reset/clients.ts';
 
 describe('events with an authorizer', () => {
+  it('show a reset without the groups that the caller may not describe', async () => {
+    let isRestricted = false;
+    const broker = await Broker.start({
+      port: 0,
+      ephemeral: true,
+      authorizer: ({ resourceType, resourceName }) =>
+        !isRestricted || resourceType === 'CLUSTER' || (resourceType === 'GROUP' && resourceName === 'open'),
+    });
+    onTestFinished(() => broker.stop());
+    const client = await wireClient(broker.bootstrapServers);
+    const protocols = [{ name: 'any', metadata: Buffer.alloc(0) }];
+    const members = [];
+    for (const groupId of ['open', 'secret']) {
+      await coordinatorOf(broker.bootstrapServers, groupId);
+      const request = { groupId, protocolType: 'other', sessionTimeoutMs: 60_000, rebalanceTimeoutMs: 60_000 };
+      const { memberId } = await client.send('JoinGroup', 3, { ...request, protocols });
+      members.push({ groupId, memberId });
+    }
+    await broker.reset();
+    for (const member of members) await client.send('LeaveGroup', 2, member);
+    await broker.reset();
+    isRestricted = true;
+
+    expect((await broker.events({ kind: 'reset' }))[0].message).toContain('Group "secret"');
+    const events = await (await connect(broker.bootstrapServers)).events({ kind: 'reset' });
+    expect(events[0].message).toMatch(/removed\. Group "open" had members at the previous reset, and has none now\.$/);
+    expect(JSON.stringify(events)).not.toContain('secret');
+  });
+
   it('are hidden if the caller may not describe their topic, group or transactional ID', async () => {
     const broker = await Broker.start({
       port: 0,
