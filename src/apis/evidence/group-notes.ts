@@ -34,8 +34,8 @@ export interface Claim {
   noOffsetFromMs: number;
   noOffsetUntilMs: number;
   committedOffset: number;
-  /** The offset of the first commit. It is absent until there is one. */
-  firstCommittedOffset?: number;
+  /** The offset of the first commit since the latest reset. */
+  firstCommittedOffset?: number | undefined;
   /** When a commit last succeeded, even if it repeated the offset. */
   committedMs: number;
   /** When a commit last changed the offset. */
@@ -90,8 +90,9 @@ export interface LiveMember {
   readonly clientId: string;
 }
 
-/** The fields of a claim whose client has looked up no offset, and has had no error. */
+/** The fields of a claim whose client has looked up no offset, has yet to commit, and has had no error. */
 const WITHOUT_RESULTS = {
+  firstCommittedOffset: undefined,
   foundOffset: -1,
   foundMs: 0,
   noOffsetFromMs: 0,

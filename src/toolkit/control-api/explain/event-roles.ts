@@ -46,7 +46,7 @@ export const EVENT_ROLES: Readonly<Record<EventKind, Role>> = {
   // A quota turns this cause into a note.
   'client-throttled': { supports: 'slow-handler', uses: ['history'] },
   'address-unreachable': { supports: 'address-unreachable', uses: ['consumer'] },
-  reset: { explainsNothing: 'A reset clears the evidence, and the logs record where it ended.', isRoutine: true },
+  reset: { explainsNothing: 'The logs record where a reset ended.', isRoutine: true },
   'internal-topic-unavailable': { supports: 'internal-topic-unavailable', uses: ['consumer'] },
   'streams-group-blocked': { supports: 'streams-group-blocked', uses: ['consumer'] },
   'old-client': { explainsNothing: 'It names no group or topic, and the client may have been served.' },

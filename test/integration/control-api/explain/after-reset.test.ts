@@ -34,7 +34,7 @@ async function service({ subscribed = ['jobs'], ...options } = {}) {
   await coordinator.lookUp();
   // The earlier test made it retry, which must not count in the next one.
   for (const _ of [1, 2, 3]) await fetcher.fetch([0]);
-  await coordinator.commit(5, member);
+  for (const offset of [1, 5]) await coordinator.commit(offset, member);
   const topics = [{ topic: 'jobs', partitions: [{ partition: 0, fetchOffset: 5, partitionMaxBytes: 9999 }] }];
   const waiting = fetcher.client.send('Fetch', 11, { sessionEpoch: -1, maxWaitMs: 60_000, minBytes: 1, topics });
   waiting.catch(() => {});
@@ -72,6 +72,17 @@ const CASES: [situation: string, causes: string[], step: Step, options?: object]
   ['it commits everything', ['caught-up'], (s) => s.deliver().then(() => s.commit(8))],
   ['it is at work', ['unknown'], (s) => s.deliver().then(() => s.commit(6))],
   ['its handler throws', ['no-members!'], (s) => s.deliver().then(s.leave).then(s.exit)],
+  [
+    'it commits each record, and throws at the last',
+    ['not-committing', 'no-members'],
+    async ({ deliver, fetch, commit, leave, exit }) => {
+      await deliver();
+      await fetch([8]);
+      for (const offset of [6, 7]) await commit(offset);
+      await leave();
+      await exit();
+    },
+  ],
   [
     'it overruns its poll interval',
     ['slow-handler!', 'no-members'],
