@@ -86,7 +86,7 @@ function deletionsLine(deletions: readonly Finding[], endedGroups: readonly Find
 
   const readers = groups.length > 0 ? [namesOf('group', groups)] : [];
   if (groups.length < sorted.length) readers.push('consumers without a group');
-  return `Note: A client deleted ${namesOf('topic', topics)}, which left nothing to read for ${readers.join(', and for ')}. Check that no clean-up ran too early.`;
+  return `Note: A client deleted ${namesOf('topic', topics)}, which ${readers.join(', and ')} had been reading. Check that no clean-up ran too early.`;
 }
 
 function namesOf(noun: string, names: readonly string[]): string {

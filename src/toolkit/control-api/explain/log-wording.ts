@@ -90,7 +90,7 @@ export function deletedTopic(
 
 export function emptyTopic({ title, nowMs }: GroupCase, facts: Emptiness): Finding {
   const { topic, similar, problem, unread, deletedMs, partitionCount } = facts;
-  if (deletedMs !== undefined && unread.length === 0)
+  if (deletedMs !== undefined && unread.length === 0 && similar === null)
     return deletedTopic({ title, nowMs }, { topic, deletedMs, isRecreated: partitionCount !== null });
 
   const message = `${title} reads ${quoted(topic)}, which ${emptyState(facts)}`;

@@ -29,7 +29,19 @@ test.each([false, true])("a group's note names the deletion (created again: %s)"
   expect(text).not.toMatch(/name|"orders"|never/);
 });
 
-test('so does the note of a consumer without a group', async () => {
+test('a deletion during the set-up does not hide a misspelling', async () => {
+  const kafka = await startTestkit('broker', { topics: [{ name: 'orders' }, { name: 'ordrs' }] });
+  await kafka.deleteTopic('orders');
+  await kafka.createTopic('orders');
+  await kafka.produce('ordrs', records(1));
+  await readOnce(kafka, 'crm', 'orders');
+
+  const { findings, text } = await kafka.explain({ relevant: true });
+  expect(findings).toMatchObject([{ cause: 'empty-topic', problem: true }]);
+  expect(text).toMatch(/deleted and created again, .* while "ordrs" has records/);
+});
+
+test('the note of a consumer without a group names the deletion too', async () => {
   const { kafka, consumer } = await start();
   await kafka.deleteTopic('jbos');
   await kafka.createTopic('jbos');
