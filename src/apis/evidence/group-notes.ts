@@ -36,6 +36,8 @@ export interface Claim {
   committedOffset: number;
   /** The offset of the first commit since the latest reset. */
   firstCommittedOffset?: number | undefined;
+  /** By how much a later commit last changed the offset. */
+  step?: number | undefined;
   /** When a commit last succeeded, even if it repeated the offset. */
   committedMs: number;
   /** When a commit last changed the offset. */
@@ -93,6 +95,7 @@ export interface LiveMember {
 /** The fields of a claim whose client has looked up no offset, has yet to commit, and has had no error. */
 const WITHOUT_RESULTS = {
   firstCommittedOffset: undefined,
+  step: undefined,
   foundOffset: -1,
   foundMs: 0,
   noOffsetFromMs: 0,

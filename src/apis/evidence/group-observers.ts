@@ -8,16 +8,20 @@ import { decodeAssignment, subscribedTopicsOf } from '../../coordinator/group/co
 import type { MetadataImage, TopicImage } from '../../metadata/metadata-image.ts';
 import { type ErrorName, errorName } from '../../wire/errors.ts';
 import { apiVersionsRequest, apiVersionsResponse } from '../../wire/schema/api-versions.ts';
+import { consumerGroupDescribeRequest } from '../../wire/schema/consumer-group-describe.ts';
 import {
   consumerGroupHeartbeatRequest,
   consumerGroupHeartbeatResponse,
 } from '../../wire/schema/consumer-group-heartbeat.ts';
+import { deleteGroupsRequest } from '../../wire/schema/delete-groups.ts';
+import { describeGroupsRequest } from '../../wire/schema/describe-groups.ts';
 import { findCoordinatorRequest, findCoordinatorResponse } from '../../wire/schema/find-coordinator.ts';
 import { heartbeatRequest, heartbeatResponse } from '../../wire/schema/heartbeat.ts';
 import { initProducerIdRequest, initProducerIdResponse } from '../../wire/schema/init-producer-id.ts';
 import { joinGroupRequest, joinGroupResponse } from '../../wire/schema/join-group.ts';
 import { metadataRequest, metadataResponse } from '../../wire/schema/metadata.ts';
 import { offsetCommitRequest, offsetCommitResponse } from '../../wire/schema/offset-commit.ts';
+import { offsetDeleteRequest } from '../../wire/schema/offset-delete.ts';
 import { offsetFetchRequest, offsetFetchResponse } from '../../wire/schema/offset-fetch.ts';
 import { shareGroupHeartbeatRequest, shareGroupHeartbeatResponse } from '../../wire/schema/share-group-heartbeat.ts';
 import {
@@ -37,6 +41,7 @@ const MISSING_PARTITIONS_MAX = 10;
 const EMBEDDED_BYTES_MAX = 64 * 1024;
 const PARTITIONS_PER_REQUEST_MAX = 2000;
 const GROUP_KEY_TYPE = 0;
+const ADMIN_REQUESTS = [describeGroupsRequest, consumerGroupDescribeRequest, deleteGroupsRequest, offsetDeleteRequest];
 const NOTED_RESULTS: ReadonlySet<ErrorName> = new Set<ErrorName>([
   'NONE',
   'UNKNOWN_MEMBER_ID',
@@ -117,6 +122,7 @@ export function groupObservers(
       const offset = clampLong(committedOffset);
       if (offset !== claim.committedOffset && offset !== claim.foundOffset) {
         claim.progressMs = claim.lastMs;
+        claim.step = claim.firstCommittedOffset === undefined ? undefined : offset - claim.committedOffset;
         claim.firstProgressFate ??= context.connection.fate;
       }
       claim.firstCommittedOffset ??= offset;
@@ -184,6 +190,12 @@ export function groupObservers(
       lookedUp(context, { note: notes.memberOf(context, request.coordinatorKeys[0] ?? request.key, '') });
     }),
 
+    // An admin client looks for the coordinator too, but the topics that it does not find are not the group's.
+    ...ADMIN_REQUESTS.map(({ apiKey = -1 }): [number, ResponseObserver] => [
+      apiKey,
+      (_request, _response, { connection }) => lookups.delete(connection),
+    ]),
+
     observerOf(joinGroupRequest, joinGroupResponse, (request, { errorCode, memberId, protocolName }, context) => {
       const protocol = request.protocols.find(({ name }) => name === protocolName);
       if (errorCode || !memberId || protocol === undefined || request.protocolType !== 'consumer') return;
@@ -214,7 +226,7 @@ export function groupObservers(
     observerOf(offsetFetchRequest, offsetFetchResponse, (request, response, context) => {
       const { groupId, topics } = request.groups[0] ?? request;
       // Only tools ask about several groups, or about all topics.
-      if (request.groups.length > 1 || topics === null) return;
+      if (request.groups.length > 1 || topics === null) return void lookups.delete(context.connection);
 
       const offsets = response.groups?.[0] ?? response;
       const partitions = missingPartitions(offsets, image());

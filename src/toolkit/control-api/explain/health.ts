@@ -21,14 +21,23 @@ export function healthOf(subject: GroupCase): 'working' | 'awaiting-commit' | nu
 
   const windowMs = isStreams(subject) ? STREAMS_WINDOW_MS : WINDOW_MS;
   const isRecent = (timeMs: number): boolean => Math.abs(nowMs - timeMs) <= windowMs;
-  const advancedMembers = new Set(partitions.flatMap((each) => (isRecent(each.progressMs) ? each.memberId : [])));
-  const waiting = behind.filter(({ progressMs }) => !isRecent(progressMs));
+  const hasAdvanced = (each: PartitionCase): boolean => isRecent(each.progressMs) && hasLeftStart(each);
+  const advancedMembers = new Set(partitions.flatMap((each) => (hasAdvanced(each) ? each.memberId : [])));
+  const waiting = behind.filter((each) => !hasAdvanced(each));
   if (!waiting.every((each) => each.memberId !== null && arrivalTimes(each).some(isRecent))) return null;
   if (waiting.every(({ memberId }) => advancedMembers.has(memberId))) return 'working';
 
   const isFetched = ({ lastRead: read, nextOffset }: PartitionCase): boolean =>
     read?.fate.closedBy === null && read.offset > nextOffset;
   return isStreams(subject) && waiting.every(isFetched) ? 'awaiting-commit' : null;
+}
+
+/** The Java consumer also commits the position at which it started, even if it has processed nothing. */
+function hasLeftStart({ claims, possibleReads, committedOffset }: PartitionCase): boolean {
+  return (
+    claims.some((claim) => claim.progressMs > 0 && claim.committedOffset !== claim.firstCommittedOffset) ||
+    possibleReads.some(({ lowestOffset }) => lowestOffset >= 0 && lowestOffset < (committedOffset ?? 0))
+  );
 }
 
 function isStreams({ group, notes }: GroupCase): boolean {
@@ -47,6 +56,8 @@ function arrivalTimes({ nextOffset, nextTimestampMs = 0, lastRead: read }: Parti
 /** Whether a current member has received and committed records, so that the group does not owe its offsets to an earlier run. */
 export function hasReadItself(subject: GroupCase): boolean {
   if (subject.isAfterFailure) return false;
+  if (subject.group?.type === 'share') return hasSharedItself(subject);
+
   return subject.partitions.some(({ memberId, claims, possibleReads }) => {
     const note = noteOf(subject, memberId);
     if (note === undefined) return false;
@@ -56,4 +67,13 @@ export function hasReadItself(subject: GroupCase): boolean {
       possibleReads.some((read) => isOfMember(read) && read.deliveredMs >= note.firstMs)
     );
   });
+}
+
+/** The fetches and acknowledgements of a share group are not noted, so a group without lag must have had no other members. */
+function hasSharedItself({ members, notes, partitions }: GroupCase): boolean {
+  const hadRecords = partitions.some(
+    (each) => (each.endOffset ?? 0) > Math.max(each.startOffset, each.shareStartOffset),
+  );
+  const current = new Set(members.map(({ memberId }) => memberId));
+  return hadRecords && notes.length > 0 && notes.every(({ memberId }) => current.has(memberId));
 }

@@ -311,11 +311,11 @@ export function notCommitting(subject: GroupCase, partition: PartitionCase): Mis
 
 /**
  * A consumer that commits a record's own offset also ends one short of its last fetch, with a commit after the delivery. It
- * is ruled out if its first commit was for the offset after its first record.
+ * is ruled out if its first commit was for the offset after its first record, and it has not committed a whole batch last.
  */
 function mayCommitOneShort({ committedOffset, progressMs, claims, reads }: PartitionCase, last: Read): boolean {
   if (committedOffset !== last.offset - 1 || progressMs < last.deliveredMs) return false;
   const followsFirstRecord = (offset: number | undefined): boolean =>
     reads.some(({ lowestOffset }) => lowestOffset >= 0 && offset === lowestOffset + 1);
-  return !claims.some(({ firstCommittedOffset }) => followsFirstRecord(firstCommittedOffset));
+  return !claims.some(({ firstCommittedOffset, step = 1 }) => step === 1 && followsFirstRecord(firstCommittedOffset));
 }

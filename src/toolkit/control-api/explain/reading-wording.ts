@@ -203,10 +203,11 @@ export function notCommitting(subject: GroupCase, partition: PartitionCase, fact
       cause: 'not-committing',
       problem,
       message: sentence(
-        `${subject.title} stopped at offset ${nextOffset} of ${name}: its consumer received that record, and ended without committing it`,
+        `${subject.title} stopped at offset ${nextOffset} of ${name}: its consumer fetched that record, and ended without committing it`,
         facts.missesSchema && schemaClause(nextOffset),
       ),
-      remedy: 'It may have failed at that record or a later one, so read its log.',
+      remedy:
+        'Read its log. It may have failed at that record or a later one, or closed before it reached it, because most libraries fetch ahead.',
       ...place(partition, nextOffset),
     };
   }

@@ -221,6 +221,23 @@ test('only a repeated request for a missing topic brings its finding back after 
   expect(await causes()).toEqual([]);
 });
 
+test.each([
+  ['DescribeGroups', 0, { groups: [groupId] }],
+  ['DeleteGroups', 0, { groupsNames: [groupId] }],
+  ['OffsetFetch', 5, { groupId, topics: null }],
+])('the topic that an admin client keeps missing is not blamed on the group of its %s', async (api, version, body) => {
+  const { kafka, consumer } = await start();
+  const { client } = await consumer();
+  const request = () => client.send('Metadata', 4, { topics: [{ name: 'out' }], allowAutoTopicCreation: false });
+  await request();
+  await client.send('FindCoordinator', 0, { key: groupId });
+  await client.send(api, version, body);
+  await request();
+  await kafka.reset();
+  await request();
+  expect((await kafka.explain()).findings).toEqual([]);
+});
+
 test('a time-out calls records deleted only if no reset removed them', async () => {
   const { kafka, consumer } = await start();
   const timeout = () => kafka.records('jobs', { atLeast: 1, timeoutMs: 50 }).catch(({ message }) => message);

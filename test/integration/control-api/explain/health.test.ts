@@ -2,6 +2,7 @@
 import kafkajs from 'kafkajs';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { clientCli, outputOf } from '../../../support/clients/client-cli.ts';
+import { ShareClient } from '../../../support/clients/share-client.ts';
 import { disconnect, records, start } from './replayed-consumer.ts';
 
 const { MemberMetadata, MemberAssignment } = kafkajs.AssignerProtocol;
@@ -103,6 +104,15 @@ describe('a stable group with lag', () => {
     expect((await kafka.explain({ relevant: true })).text).toContain('joined');
   });
 
+  test('is not working if it has only committed the position at which it started', async () => {
+    const { join, findings } = await group();
+    const { fetch, commit } = await join();
+    await fetch([0, 0]);
+    await commit(0);
+    await commit(0, 1);
+    expect(await findings()).toMatchObject([DOUBTED]);
+  });
+
   test('of Kafka Streams is not doubted before its first commit is due', async () => {
     const { join, pass, findings, causes } = await group('stream');
     const { fetch } = await join();
@@ -150,6 +160,26 @@ test('a group that has caught up gets advice only if an earlier run did the read
   expect(await findings()).toMatchObject([{ cause: 'caught-up', command: expect.any(Array) }]);
 });
 
+test('a share group that has caught up gets advice only if it has had another member', async () => {
+  const { kafka, findings } = await start();
+  const join = async (memberId: string) => {
+    const member = await ShareClient.open(kafka.bootstrapServers, { groupId: 'workers', memberId, topic: 'jobs' });
+    onTestFinished(() => member.close());
+    await member.join();
+    return member;
+  };
+
+  const first = await join('first');
+  await first.plain.setConfigs('group', 'workers', { 'share.auto.offset.reset': 'earliest' });
+  await first.fetch();
+  expect(await first.acknowledge([[0, 4, 'accept']])).toBe('NONE');
+  expect(await findings()).toMatchObject([{ cause: 'caught-up', remedy: '' }]);
+
+  await first.leave();
+  await join('second');
+  expect(await findings()).toMatchObject([{ cause: 'caught-up', command: expect.any(Array) }]);
+});
+
 describe('a consumer that ends one short of its last fetch', () => {
   async function findingAfter(commits: number[], lifeMs = 0) {
     const { join, pass, findings } = await group();
@@ -171,6 +201,7 @@ describe('a consumer that ends one short of its last fetch', () => {
 
   test.each([
     ["commits each record's own offset", [0, 1, 2, 3, 4], 0],
+    ["commits the last record's own offset after a batch of two and one of three", [1, 4], 0],
     ['ends much later', [1, 2, 3, 4], 5000],
   ])('is reminded of the added 1 if it %s', async (_, commits, lifeMs) => {
     expect((await findingAfter(commits, lifeMs)).remedy).toContain('plus one');
