@@ -1,10 +1,10 @@
 import { expect, it } from 'vitest';
-import { heldLayout } from '../../../src/toolkit/console/overview/held-layout.ts';
 import { itemsOf } from '../../../src/toolkit/console/overview/items.ts';
 import { layOut } from '../../../src/toolkit/console/overview/layout.ts';
 import { ratesOf, withSample } from '../../../src/toolkit/console/overview/rates.ts';
 import { COLUMN_ITEMS_MAX, select } from '../../../src/toolkit/console/overview/selection.ts';
 import { distinctParts } from '../../../src/toolkit/console/overview/short-names.ts';
+import { steadyLayout } from '../../../src/toolkit/console/overview/steady-layout.ts';
 import { writeOrderOf } from '../../../src/toolkit/console/overview/write-order.ts';
 import type { FlowClient, FlowGroup, FlowTopic, Overview } from '../../../src/toolkit/public/overview.ts';
 
@@ -181,7 +181,7 @@ it('holds the rows with new values, and puts new items into the free cells', () 
   const producers = [producer('twin', 'b'), producer('twin', 'c')];
   const before = layOut(items({ topics: [topic('b'), topic('c'), topic('d')], producers }));
   const now = items({ topics: [topic('a'), topic('b', { read: false }), topic('c')], producers });
-  const { rows, edges } = heldLayout(before, { all: now, selected: now });
+  const { rows, edges } = steadyLayout(before, { all: now, selected: now });
   expect([...rows].map(([{ name, mark }, row]) => `${row} ${name} ${mark}`)).toEqual([
     ...['0 twin null', '0 b No reader', '1 twin null', '1 c null'],
     '2 a null',
@@ -192,6 +192,6 @@ it('holds the rows with new values, and puts new items into the free cells', () 
 it('has a cell for a new group beside a full column of held topics', () => {
   const before = layOut(select(items({ topics: many }), { ...PLAIN, showsIdle: true }));
   const now = items({ topics: many, groups: [group('g', 't1')] });
-  const { rows, rowCount } = heldLayout(before, { all: now, selected: now });
+  const { rows, rowCount } = steadyLayout(before, { all: now, selected: now });
   expect([rows.get(now.consumers[0]!), rows.size, rowCount]).toEqual([0, COLUMN_ITEMS_MAX + 1, COLUMN_ITEMS_MAX]);
 });

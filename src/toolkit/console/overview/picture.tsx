@@ -6,16 +6,16 @@ import { nameOf } from '../groups/labels.tsx';
 import { href } from '../shell/route.ts';
 import { Badge } from '../ui/layout.tsx';
 import { Text } from '../ui/text.tsx';
-import { hasSameRows, heldLayout } from './held-layout.ts';
 import type { Item, Items } from './items.ts';
 import { type Edge, type Layout, layOut } from './layout.ts';
 import { distinctParts } from './short-names.ts';
+import { hasSameRows, steadyLayout } from './steady-layout.ts';
 
 export function Picture(items: { all: Items; selected: Items }): JSX.Element {
   const [pointedKey, setPointedKey] = useState<string | null>(null);
   const [element, shown] = [useRef<HTMLDivElement>(null), useRef<Layout | null>(null)];
   const fresh = layOut(items.selected);
-  const layout = shown.current !== null && isBeingRead(element.current) ? heldLayout(shown.current, items) : fresh;
+  const layout = shown.current !== null && isBeingRead(element.current) ? steadyLayout(shown.current, items) : fresh;
   shown.current = layout;
 
   const membersOf = (...kinds: Item['kind'][]) => [...layout.rows.keys()].filter(({ kind }) => kinds.includes(kind));

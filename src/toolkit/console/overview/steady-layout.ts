@@ -4,7 +4,7 @@ import { edgesOf, type Layout } from './layout.ts';
 import { COLUMN_ITEMS_MAX } from './selection.ts';
 
 /** Each item keeps its row and gets its new values. Newly selected ones take the free cells of their columns, from the top. */
-export function heldLayout(previous: Layout, { all, selected }: { all: Items; selected: Items }): Layout {
+export function steadyLayout(previous: Layout, { all, selected }: { all: Items; selected: Items }): Layout {
   const current = new Map([...all.producers, ...all.topics, ...all.consumers].map((item) => [item.key, item]));
   const rows = new Map<Item, number>();
   for (const [{ key }, row] of previous.rows) {
