@@ -56,6 +56,7 @@ function assignHomogeneous(
     taken.set(topicId, new Uint8Array(count));
   }
 
+  // The quotas depend on what each member may keep, so partitions that it cannot keep, as of a dropped topic, do not count.
   const heldCounts = members.map(() => 0);
   for (const [index, { assignment }] of members.entries()) {
     for (const [topicId, partitions] of assignment) {
@@ -69,6 +70,7 @@ function assignHomogeneous(
     }
   }
 
+  // New partitions and those of departed members are handed out first, because nobody has to revoke them.
   const unassigned: [Uuid, number][] = [];
   for (const [topicId, ofTopic] of taken) {
     ofTopic.forEach((isTaken, partition) => {
@@ -76,6 +78,7 @@ function assignHomogeneous(
     });
   }
 
+  // A member gives up only what exceeds its quota, which is the fewest moves that reach the balance.
   const quotas = quotasOf(heldCounts, total);
   const result = new Map<string, Assignment>();
   const belowQuota: { readonly draft: Draft; readonly count: number }[] = [];
@@ -103,6 +106,7 @@ function assignHomogeneous(
     if (left > 0) belowQuota.push({ draft, count: left });
   });
 
+  // Only now is every surplus known. The quotas add up to the total, so the surplus fills the gaps exactly.
   let next = 0;
   for (const { draft, count } of belowQuota) {
     for (let i = 0; i < count && next < unassigned.length; i++, next++) add(draft, ...unassigned[next]!);
@@ -139,6 +143,10 @@ function fits(assignment: Assignment, quota: number, topics: ReadonlyMap<Uuid, {
 /** The maximum number of balancing passes over all topics. Balancing ends earlier if a pass moves no partition. */
 const PASSES_MAX = 16;
 
+/**
+ * Computes the assignment when the subscriptions differ. There are no quotas, because a member may be unable to take its
+ * share. The result is improved topic by topic, so it is only as even as moves within one topic can make it.
+ */
 function assignHeterogeneous({ members, partitionCount }: AssignmentInput): ReadonlyMap<string, Assignment> {
   const drafts: Draft[] = members.map(() => new Map());
   const sizes = members.map(() => 0);
@@ -146,6 +154,7 @@ function assignHeterogeneous({ members, partitionCount }: AssignmentInput): Read
   members.forEach(({ topicIds }, index) => {
     for (const topicId of topicIds) subscribers.set(topicId, [...(subscribers.get(topicId) ?? []), index]);
   });
+
   const owners = new Map([...subscribers.keys()].map((id) => [id, new Array<number>(partitionCount(id)).fill(-1)]));
   const give = (topicId: Uuid, partition: number, index: number): void => {
     const before = owners.get(topicId)![partition]!;
@@ -159,6 +168,8 @@ function assignHeterogeneous({ members, partitionCount }: AssignmentInput): Read
     add(drafts[index]!, topicId, partition);
     sizes[index]!++;
   };
+
+  // Starting from the previous assignment makes the result sticky: a held partition moves only to improve the balance.
   members.forEach(({ topicIds, assignment }, index) => {
     for (const [topicId, partitions] of assignment) {
       if (!topicIds.has(topicId)) continue;
@@ -177,6 +188,8 @@ function assignHeterogeneous({ members, partitionCount }: AssignmentInput): Read
       if (owner === -1) give(topicId, partition, leastLoaded(candidates, sizes));
     });
   }
+
+  // A move in one topic changes the loads that another was balanced for, so repeat until every topic in a row is unchanged.
   const shared = topicIds.filter((topicId) => subscribers.get(topicId)!.length > 1);
   for (let pass = 0, unchangedCount = 0; pass < PASSES_MAX && unchangedCount < shared.length; pass++) {
     for (const topicId of shared) {
@@ -201,6 +214,8 @@ function balanceTopic(
   const partitionsByOwner = new Map<number, number[]>();
   for (const [partition, owner] of owners.entries())
     partitionsByOwner.set(owner, [...(partitionsByOwner.get(owner) ?? []), partition]);
+
+  // The loads span all topics, but only a holder of this one can give. At a difference of one, a move would just swap the roles.
   let moved = 0;
   for (;;) {
     let most = -1;
@@ -229,6 +244,8 @@ function assignRanges({ members, partitionCount }: AssignmentInput): ReadonlyMap
   const sorted = [...members].sort(byInstanceThenMember);
   const counts = new Map<Uuid, number>();
   for (const { topicIds } of sorted) for (const id of topicIds) counts.set(id, (counts.get(id) ?? 0) + 1);
+
+  // Each range begins where the previous subscriber's ended. The first subscribers take the remainder, so equal topics split alike.
   const progress = new Map<Uuid, { next: number; membersBefore: number }>();
   const result = new Map<string, Draft>();
   for (const { memberId, topicIds } of sorted) {

@@ -53,6 +53,8 @@ function poolsOf(members: readonly ShareMemberToAssign[], topics: readonly Share
   for (const [index, { subscribedTopicNames }] of members.entries()) {
     for (const name of subscribedTopicNames) subscribers.get(name)?.push(index);
   }
+
+  // Within a pool, any member can take any partition, so one quota fits all of them.
   const pools = new Map<string, Pool>();
   for (const topic of topics) {
     const indexes = subscribers.get(topic.topicName)!;
@@ -89,9 +91,12 @@ function assignPool({ members, topics }: Pool): Slot[][] {
       return slots === undefined ? [] : [...partitions].flatMap((partition) => slots.get(partition) ?? []);
     }),
   );
+  // All members keep their quotas before any keeps an extra partition, which could otherwise displace another's.
   for (const [index, slots] of held.entries()) {
     for (const slot of previous[index]!) if (slots.length < quota && slot.free > 0) take(slots, slot);
   }
+
+  // The extra partitions go first to members that already have one, so that it does not move.
   for (const [index, slots] of held.entries()) {
     if (extraCount === 0) break;
     const kept = new Set(slots);

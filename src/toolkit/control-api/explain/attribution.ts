@@ -44,6 +44,7 @@ export function attribute(
 ): Attribution {
   const allClaims = evidence.claims.get(name) ?? [];
   const claimsByClient = groupedBy(allClaims, ({ client }) => identity(client));
+  // Another group's member may read the partition without having left a claim, so its assignment counts too.
   const rivals = new Set(
     evidence.holders
       .get(name)
@@ -60,6 +61,7 @@ export function attribute(
     const latest = ofClient.slice(-READS_PER_CLIENT_MAX);
     for (const read of latest) {
       const isOpen = read.fate.closedBy === null;
+      // Successive tests reuse a client ID, so a claim can own a read only if their lifetimes overlap.
       const matches = claims.filter(
         ({ firstMs, lastMs, fates }) =>
           firstMs <= read.lastMs && read.firstMs <= Math.max(lastMs, highest(fates, openUntilMs)),
@@ -70,6 +72,8 @@ export function attribute(
         owners.some((owner) => owner.group === group) ||
         (isOpen && holder !== undefined && identity(holder) === client);
       const isOthers = owners.some((owner) => owner.group !== group) || (isOpen && rivals.has(client));
+
+      // Saying what the group read needs certainty, while saying that it did not read must allow for every doubtful fetch.
       if (isOwn || !isOthers) possibleReads.push(read);
       if (isOwn && isOthers) sharedMs = Math.max(sharedMs, read.lastMs);
       else if (isOwn) reads.push(read);
@@ -84,6 +88,7 @@ export function attribute(
     identity(read.client) === identity(last.client) &&
     read.lastMs > last.firstMs &&
     last.lastMs - read.lastMs < CONCURRENT_MS;
+  // Findings take the latest read for the group's position, which is wrong if a later shared one was also the group's.
   const isAmbiguous = sharedMs > (last?.lastMs ?? 0) || reads.some(isConcurrent);
 
   return {
@@ -105,10 +110,13 @@ function lateStarter(evidence: Evidence, read: Read, ofClient: readonly Read[], 
   const overlaps = ({ firstMs, lastMs, fate }: MemberNote, each: Read): boolean =>
     firstMs <= each.lastMs && each.firstMs <= Math.max(lastMs, openUntilMs(fate));
 
+  // Without a claim, only membership links the read to a group, so all candidates must be of one group.
   const candidates = membersWithoutLookups(evidence).get(identity(read.client)) ?? [];
   const holders = candidates.filter((note) => note.heldTopics.includes(topic) && overlaps(note, read));
   const [first] = holders;
   if (first === undefined || holders.some(({ group }) => group !== first.group)) return [];
+
+  // If a simultaneous read did not start at the end, either of the two could be the member's.
   return ofClient.some((each) => each.latestMs === 0 && overlaps(first, each)) ? [] : [first];
 }
 

@@ -63,6 +63,7 @@ export function assignTasks(input: TaskAssignmentInput): ReadonlyMap<string, Tas
   const tasksById = newTasks(input);
   const processesById = new Map<string, Process>();
   const assignment = new Map<string, Tasks>();
+  // Ties go to the earlier member, so sorting makes the result independent of the order of the joins.
   for (const each of input.members.toSorted((a, b) => (a.memberId < b.memberId ? -1 : 1))) {
     const process = processesById.get(each.processId) ?? {
       index: processesById.size,
@@ -80,9 +81,12 @@ export function assignTasks(input: TaskAssignmentInput): ReadonlyMap<string, Tas
 
   const processes = [...processesById.values()];
   const tasks = [...tasksById.values()];
+  // A standby's state is kept current, and among other copies the highest offset leaves the least to restore.
   for (const { replicas } of tasks) {
     replicas.sort((a, b) => Number(b.isStandby) - Number(a.isStandby) || b.offset - a.offset);
   }
+
+  // Active tasks are placed first, because they do the work: a standby must not take their capacity or their process.
   placeCopies({ role: 'active', tasks, copies: 1, processes });
   const standbys = Math.min(input.numStandbyReplicas, processes.length - 1);
   if (standbys > 0) {
@@ -157,6 +161,8 @@ function placeCopies(round: Round): Placement[] {
       for (const { member, isStandby } of task.replicas) if (isStandby) offer(task, member);
     } else if (task.owner !== null) offer(task, task.owner);
   }
+
+  // What could not stay goes where its state is. Another thread of that process will do, because they share a state directory.
   for (const task of interleaved) {
     if (task.placedOn.size === copies) continue;
     for (const member of holdersOf(task)) {
@@ -164,6 +170,8 @@ function placeCopies(round: Round): Placement[] {
       offer(task, idlestOf(member.process));
     }
   }
+
+  // The remaining tasks have found no room near their state, so only the load matters.
   return placements.concat(placeOnIdlest(round));
 }
 
