@@ -7,12 +7,12 @@ import os from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { Broker } from '../../../src/index.ts';
+import { clientCli } from '../../support/clients/client-cli.ts';
 import { sendOne } from '../../support/clients/secured-client.ts';
-import { ottlaMainPath } from '../../support/clusters/brokers.ts';
 import { ProcessCluster } from '../../support/clusters/process-cluster.ts';
 import { ACL_SETTINGS, newCertificates } from '../../support/clusters/secured.ts';
 import { hasIpv6 } from '../../support/ipv6.ts';
-import { run, temporaryFolder } from '../../support/processes.ts';
+import { temporaryFolder } from '../../support/processes.ts';
 import { until } from '../../support/until.ts';
 
 const user = { username: 'alice', password: 'secret' };
@@ -141,8 +141,7 @@ describe('brokers that log in only to the controllers', () => {
     if (process.platform === 'win32') vi.stubEnv('TEST_MACHINE_NAME', 'laptop');
     onTestFinished(() => void vi.unstubAllEnvs());
     const cluster = await startProcesses(...Object.entries(config).flatMap((entry) => ['--override', entry.join('=')]));
-    const acls = (line: string) =>
-      run(process.execPath, [ottlaMainPath(), 'acls', ...line.split(' '), '--bootstrap', cluster.bootstrap]);
+    const acls = (line: string) => clientCli('--bootstrap', cluster.bootstrap)(`acls ${line}`);
     const added = await acls('add --principal User:ANONYMOUS --operation all --cluster --host 127.0.0.1');
     expect(added).toMatchObject({ exitCode: 0 });
     expect(await sendOne(cluster.bootstrap, {}, 'orders')).toBe(0);
