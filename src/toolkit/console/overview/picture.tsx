@@ -45,7 +45,7 @@ export function Picture(items: { all: Items; selected: Items }): JSX.Element {
       {column('Topics', membersOf('topic'), 'None')}
       <Edges edges={reads} layout={layout} pointedKey={pointedKey} />
       {column('Groups', membersOf('group', 'reader'), 'None')}
-      {!hasSameRows(layout, fresh) && <span class="held muted">Rows stay in place while you read</span>}
+      {!hasSameRows(layout, fresh) && <span class="steady muted">Rows stay in place while you read</span>}
     </div>
   );
 }
