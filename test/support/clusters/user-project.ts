@@ -70,22 +70,31 @@ export class UserProject {
 /** The client takes all of these for loopback. The brokers cannot resolve the last one. */
 const HOSTS_OF_CLIENTS = ['127.0.0.1', 'localhost', hostname(), 'outside.invalid'];
 
-function clientOf(port: number): Kafka {
+interface ClientOptions {
+  /** Sends every request to the broker at the given port, whichever broker kafkajs has chosen. */
+  readonly isPinned?: boolean;
+}
+
+function clientOf(port: number, { isPinned = false }: ClientOptions = {}): Kafka {
   process.env['KAFKAJS_NO_PARTITIONER_WARNING'] = '1';
   return new kafkajs.Kafka({
     brokers: [`127.0.0.1:${port}`],
     logLevel: kafkajs.logLevel.NOTHING,
-    socketFactory: ({ host, port, onConnect }) => {
+    socketFactory: ({ host, port: chosenPort, onConnect }) => {
       if (!HOSTS_OF_CLIENTS.includes(host)) throw new Error(`The client was sent to ${host}, which it cannot reach.`);
-      return connect({ host: '127.0.0.1', port, noDelay: true }, onConnect);
+      return connect({ host: '127.0.0.1', port: isPinned ? port : chosenPort, noDelay: true }, onConnect);
     },
     connectionTimeout: 30_000,
     retry: { initialRetryTime: 50, maxRetryTime: 1000, retries: 20 },
   });
 }
 
-export async function withAdmin<T>(port: number, use: (admin: Admin) => Promise<T>): Promise<T> {
-  const admin = clientOf(port).admin();
+export async function withAdmin<T>(
+  port: number,
+  use: (admin: Admin) => Promise<T>,
+  options?: ClientOptions,
+): Promise<T> {
+  const admin = clientOf(port, options).admin();
   await admin.connect();
   try {
     return await use(admin);
@@ -94,9 +103,12 @@ export async function withAdmin<T>(port: number, use: (admin: Admin) => Promise<
   }
 }
 
-/** The advertised brokers as `id@host:port`, sorted. */
+/**
+ * The brokers that the broker at `port` advertises, as `id@host:port`, sorted. kafkajs would ask a random broker, whose
+ * metadata may lag. As in Kafka, a broker that has just started may not even list itself yet.
+ */
 export async function brokersAt(port: number): Promise<string[]> {
-  const { brokers } = await withAdmin(port, (admin) => admin.describeCluster());
+  const { brokers } = await withAdmin(port, (admin) => admin.describeCluster(), { isPinned: true });
   return brokers.map((broker) => `${broker.nodeId}@${broker.host}:${broker.port}`).sort();
 }
 
