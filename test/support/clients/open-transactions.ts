@@ -44,7 +44,8 @@ export async function hangTransaction(
   topic: string,
   { producerId, producerEpoch = 0 }: { producerId: number; producerEpoch?: number },
 ): Promise<void> {
-  const nowMs = Date.now() - 60_000;
+  const calledMs = Date.now();
+  const nowMs = calledMs - 60_000;
   const records = buildBatch({
     producerId,
     producerEpoch,
@@ -64,4 +65,7 @@ export async function hangTransaction(
     () => Promise.all(bootstrap.split(',').map(sendTo)),
     (errors) => errors.includes('NONE'),
   );
+
+  // Transactions are listed by age, and a write can take less than a millisecond. The next one must be younger.
+  await until(() => Date.now() > calledMs);
 }
