@@ -239,6 +239,8 @@ describe('a cluster of three brokers in one process', () => {
     await until(async () => (await inSync(clientOf(four), 'wide')) === 4);
     // A cluster of two brokers has one controller, and a cluster of four has three.
     await until(async () => (await voterCount(four)) === 3);
+    // A follower that left the ISR in the shutdown cannot be elected until it has rejoined.
+    await until(async () => (await inSync(clientOf(four), 't')) === 2);
     await four.kill(1);
     // Broker 1 led `t` if it was the last to stop. kafkajs tries no other broker until there is a new leader.
     await until(() => four.leaderOf('t') === 2);
