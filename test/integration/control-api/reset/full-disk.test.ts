@@ -27,7 +27,14 @@ function smallDisk() {
   return { dataDir: folder.path, config: { ...CONFIG, 'ottla.reset.enable': true } };
 }
 
-const smallMemory = () => ({ ephemeral: true, config: { ...CONFIG, 'ottla.ephemeral.max.bytes': 4 * totalBytes } });
+/**
+ * Segments roll by size, before the broker's timer would roll them early. Each segment's memory is rounded up to pages,
+ * so the number of records that fit would otherwise depend on when that timer fires.
+ */
+const smallMemory = () => ({
+  ephemeral: true,
+  config: { ...CONFIG, 'ottla.ephemeral.max.bytes': 4 * totalBytes, 'log.segment.bytes': 2 * totalBytes },
+});
 
 it.each([
   ['disk', 1, smallDisk],
