@@ -11,6 +11,7 @@ import { readSnapshotFile } from '../../../src/raft/snapshot-file.ts';
 import { decodeMetadataRecord } from '../../../src/wire/record-framing.ts';
 import { attributes, isControl, lastOffset } from '../../../src/wire/records/record-batch.ts';
 import { batches, readRecords } from '../../../src/wire/records/records.ts';
+import { sendToEachPartition } from '../../support/clients/kafkajs.ts';
 import { RawConnection } from '../../support/clients/raw-client.ts';
 import type { RunningBroker } from '../../support/clusters/brokers.ts';
 
@@ -172,7 +173,7 @@ export class MixedClients {
     const { topic, values, number, commits } = wanted;
     const topics = [{ topic, partitions: [{ partition: 0, offset: String(number) }] }];
     const transaction = await this.#transactional!.transaction();
-    await transaction.send({ topic, messages: values.map((value, partition) => ({ value, partition })) });
+    await sendToEachPartition(transaction, topic, values);
     try {
       await transaction.sendOffsets({ consumerGroupId: OFFSETS_GROUP, topics });
     } catch (error) {

@@ -3,6 +3,7 @@
 
 import { Kafka, logLevel, Partitioners } from 'kafkajs';
 import { afterEach, describe, expect, test } from 'vitest';
+import { sendToEachPartition } from '../../support/clients/kafkajs.ts';
 import { NodeAdmin, type NodeAdminOptions } from '../../support/clients/node-admin.ts';
 import {
   type BrokerOptions,
@@ -113,8 +114,7 @@ describe.skipIf(toolchain.kind === 'missing')(suiteTitle('secured clusters with 
     await producer.connect();
     for (const outcome of ['abort', 'commit'] as const) {
       const transaction = await producer.transaction();
-      const messages = [0, 1].map((partition) => ({ partition, value: `${outcome} ${partition}` }));
-      await transaction.send({ topic: 'carol-orders', messages });
+      await sendToEachPartition(transaction, 'carol-orders', [`${outcome} 0`, `${outcome} 1`]);
       await transaction[outcome]();
     }
     const read: string[] = [];

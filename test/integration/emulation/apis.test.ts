@@ -5,6 +5,7 @@ import { parseRelease } from '../../../src/releases/emulation/emulated-release.t
 import { releaseTable } from '../../../src/releases/emulation/tables/release-table.ts';
 import { allReleases } from '../../../src/releases/emulation/tables/releases.ts';
 import { errorName } from '../../../src/wire/errors.ts';
+import { sendToEachPartition } from '../../support/clients/kafkajs.ts';
 import { RawConnection } from '../../support/clients/raw-client.ts';
 
 async function started(emulate, options = {}) {
@@ -90,7 +91,7 @@ test.each([
     await producer.connect();
     onTestFinished(() => producer.disconnect());
     const transaction = await producer.transaction();
-    await transaction.send({ topic: 'orders', messages: [0, 1, 2].map((partition) => ({ partition, value: 'v' })) });
+    await sendToEachPartition(transaction, 'orders', ['v', 'v', 'v']);
     await transaction.commit();
     expect(await kafka.records('orders', { atLeast: 3, timeoutMs: 30_000 })).toHaveLength(3);
     expect(await unavailable(kafka)).toEqual([]);

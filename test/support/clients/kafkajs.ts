@@ -1,6 +1,12 @@
 // kafkajs clients that disconnect when their test ends.
 
-import kafkajs, { type Consumer, type EachMessagePayload, type Kafka, type KafkaConfig } from 'kafkajs';
+import kafkajs, {
+  type Consumer,
+  type EachMessagePayload,
+  type Kafka,
+  type KafkaConfig,
+  type Transaction,
+} from 'kafkajs';
 import { afterAll, beforeAll, expect, onTestFinished } from 'vitest';
 import { type EmbeddedBroker, startEmbedded } from '../clusters/embedded.ts';
 import { until } from '../until.ts';
@@ -18,6 +24,20 @@ export async function connected<T extends { connect(): Promise<void>; disconnect
   onTestFinished(() => client.disconnect());
   await client.connect();
   return client;
+}
+
+/**
+ * Sends the first value to partition 0, the second to partition 1, and so on, each in a send of its own. If one leader
+ * refuses a send, kafkajs also repeats the parts that are still in flight to other leaders, with new sequence numbers.
+ * That duplicates records on Apache Kafka too, often after a CONCURRENT_TRANSACTIONS.
+ */
+export async function sendToEachPartition(
+  transaction: Transaction,
+  topic: string,
+  values: readonly string[],
+): Promise<void> {
+  for (const [partition, value] of values.entries())
+    await transaction.send({ topic, messages: [{ partition, value }] });
 }
 
 /** Collects a consumer's records. `untilSeen` waits for a number of them. */

@@ -30,7 +30,11 @@ export class ReplicatedOrders {
       const transaction = inTransaction ? await producer.transaction() : null;
       const messages = VALUES.map((value, index) => ({ value, partition: index % 3 }));
       for (const half of [messages.slice(0, 15), messages.slice(15)]) {
-        await (transaction ?? producer).send({ topic, acks: -1, messages: half });
+        // Each send has one partition, because kafkajs can duplicate records when it retries a send to several leaders.
+        for (const partition of [0, 1, 2]) {
+          const batch = half.filter((message) => message.partition === partition);
+          await (transaction ?? producer).send({ topic, acks: -1, messages: batch });
+        }
       }
       await transaction?.commit();
     } finally {

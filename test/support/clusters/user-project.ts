@@ -127,9 +127,9 @@ export async function expectRoundTrip(port: number, options: RoundTrip = {}): Pr
   try {
     await producer.connect();
     const transaction = inTransaction ? await producer.transaction() : null;
-    // On a retry, kafkajs partitions records without a key again, and drops those that now belong to a broker that has responded.
-    const messages = values.map((value) => ({ key: value, value }));
-    await (transaction ?? producer).send({ topic, acks: -1, messages });
+    // Each send has one record, because kafkajs can drop or duplicate records when it retries a send to several leaders.
+    for (const value of values)
+      await (transaction ?? producer).send({ topic, acks: -1, messages: [{ key: value, value }] });
     await transaction?.commit();
     const received: string[] = [];
     await consumer.connect();

@@ -3,6 +3,7 @@ import { type Consumer, Kafka, logLevel, Partitioners, type Producer } from 'kaf
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { loggerTo } from '../../../../src/base/logger.ts';
 import { systemPlatform } from '../../../../src/node/platform.ts';
+import { sendToEachPartition } from '../../../support/clients/kafkajs.ts';
 import { NodeAdmin } from '../../../support/clients/node-admin.ts';
 import { TestCluster } from '../../../support/clusters/cluster.ts';
 import { jaasOf, kafkajsSecurity, propertiesText, securedNodeSettings } from '../../../support/clusters/secured.ts';
@@ -28,11 +29,11 @@ async function clientOf(nodeId: number, user: string): Promise<NodeAdmin> {
 
 /** Writes to all three leaders, so that verification and markers cross between the brokers. */
 async function transact(name: string, outcome: 'commit' | 'abort'): Promise<void> {
-  const messages = [0, 1, 2].map((partition) => ({ partition, value: `${name} ${partition}` }));
+  const values = [0, 1, 2].map((partition) => `${name} ${partition}`);
   const transaction = await producer.transaction();
-  await transaction.send({ topic: 'alice-orders', messages });
+  await sendToEachPartition(transaction, 'alice-orders', values);
   await transaction[outcome]();
-  if (outcome === 'commit') committed.push(...messages.map(({ value }) => value));
+  if (outcome === 'commit') committed.push(...values);
 }
 
 beforeAll(async () => {
