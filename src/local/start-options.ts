@@ -22,7 +22,6 @@ const TOPIC_OPTION_TYPES = {
   keyMessage: 'string',
   valueMessage: 'string',
   schemaIdIn: 'string',
-  expandAny: 'boolean',
   partitioner: 'string',
 } satisfies Record<keyof BrokerTopic, OptionType>;
 

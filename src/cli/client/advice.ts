@@ -1,6 +1,6 @@
 /** `ottla advice` */
 import type { Command } from 'commander';
-import type { Advice, AdviceOptions } from '../../toolkit/public/delivery.ts';
+import type { Advice } from '../../toolkit/public/delivery.ts';
 import { addExamples, defaultSubcommand, type Select } from './client-command.ts';
 import type { Context } from './context.ts';
 import { NegativeResultError } from './exit-codes.ts';
@@ -9,10 +9,7 @@ export function defineAdvice(advice: Command, select: Select): void {
   defaultSubcommand(advice, 'list')
     .description('list the risks seen since the start or the last reset (the default)')
     .option('--check', 'exit with code 7 if there are any')
-    .option('--shortcuts', 'also list the calls that succeeded here, but fail on Apache Kafka')
-    .action(({ check = false, shortcuts }) =>
-      select((context) => list(context, shortcuts ? { shortcuts } : {}, check)),
-    );
+    .action(({ check = false }) => select((context) => list(context, check)));
   addExamples(
     advice,
     [
@@ -23,8 +20,8 @@ export function defineAdvice(advice: Command, select: Select): void {
   );
 }
 
-async function list({ http, output }: Context, options: AdviceOptions, isCheck: boolean): Promise<void> {
-  const entries = await http('advice', options);
+async function list({ http, output }: Context, isCheck: boolean): Promise<void> {
+  const entries = await http('advice', {});
   const columns = ['KIND', 'CLIENT', 'TOPIC', 'GROUP', 'SETTING', 'EVIDENCE'];
   const rows = entries.map((each) => [each.kind, each.clientId, each.topic, each.group, each.setting, each.evidence]);
   await output.result(

@@ -74,7 +74,6 @@ export function defineConsume(consume: Command, select: Select): void {
       'print data with a schema, and internal topics, as JSON (the default on a terminal, or with --registry)',
     )
     .option('--no-decode', 'print the stored bytes, also on a terminal')
-    .option('--expand-any', 'decode, and look up the type of a Protobuf Any in all subjects')
     .option('--schema-id-in <place>', 'none decodes records that have no schema id', oneOf(['none']))
     .option('--key-schema <subject|id>', 'with --schema-id-in none, the schema of each key', subjectOrId)
     .option('--value-schema <subject|id>', 'the same for each value', subjectOrId)

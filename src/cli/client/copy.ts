@@ -24,7 +24,6 @@ export function defineCopy(copy: Command, select: Select): void {
     .optionsGroup('Which records (default: all that are committed when the copy begins):')
     .option('--filter <expression>', "those that match, such as 'value.total > 10'")
     .option('--search <text>', 'those with this text in the key, the value or a header')
-    .option('--expand-any', 'look up the type of a Protobuf Any in all subjects')
     .option('-p, --partition <number>', 'those in this partition', wholeNumber(0, INT32_MAX))
     .option('--start-offset <offset>', 'from this offset of each partition', wholeNumber(0))
     .option('--end-offset <offset>', 'before this offset of each partition', wholeNumber(0))
@@ -40,7 +39,6 @@ export function defineCopy(copy: Command, select: Select): void {
       const {
         filter,
         search,
-        expandAny,
         partition,
         startOffset,
         endOffset,
@@ -51,7 +49,7 @@ export function defineCopy(copy: Command, select: Select): void {
         keepTimestamps,
         dryRun,
       } = flags;
-      const selection = given({ filter, search, expandAny, partition, startOffset, endOffset, since, until, max });
+      const selection = given({ filter, search, partition, startOffset, endOffset, since, until, max });
       const input = { topic, to, ...selection, ...given({ keepPartitions, keepTimestamps, dryRun }) };
 
       select((context) => {

@@ -104,7 +104,6 @@ export function defineProduce(produce: Command, select: Select): void {
     .option('--value-schema <subject|id>', 'the same for each value', subjectOrId)
     .option('--key-message <name>', "the Protobuf message of each key (default: the schema's first)")
     .option('--value-message <name>', 'the same for each value')
-    .option('--expand-any', 'look up the type of a Protobuf Any in all subjects')
     .option('--keep-schema-ids', "the input's schema ids are valid in this cluster's registry, so do not warn of them")
     .option('--schema-id-in <place>', 'prefix (the default), header or none', oneOf(['prefix', 'header', 'none']))
     .option('--no-topic-schema', "do not encode with the schema that the topic's settings name")
@@ -202,8 +201,7 @@ async function writeAll(
   const parse: EncodingParser = (piece, name) => {
     const record = parseText(piece, name);
     if (record !== null) warnOfSchemaId(record, name);
-    const encode = (): EncodedRecord | null => record && encoder.encode(record, 0, name);
-    return flags.expandAny ? afterLookups(encode) : encode();
+    return record && afterLookups(() => encoder.encode(record, 0, name));
   };
 
   const input =

@@ -10,7 +10,6 @@ import { FormatDecoder, type FormatFlags } from './record-formats.ts';
 
 export interface DecodeFlags extends FormatFlags, PlainSchemas {
   decode?: boolean;
-  expandAny?: boolean;
   registry?: string;
 }
 
@@ -25,7 +24,7 @@ const GROUP_LENGTH = 1024 * 1024;
  */
 export function recordDecoding({ session, output }: Context, flags: DecodeFlags): Decode | null {
   const { decode, registry: url } = flags;
-  const isRequested = decode ?? (url ?? flags.schemaIdIn ?? flags.expandAny) !== undefined;
+  const isRequested = decode ?? (url ?? flags.schemaIdIn) !== undefined;
   if (!isRequested && !(decode === undefined && output.isTerminal)) return null;
   let hasResponded = false;
   let failure: unknown = null;

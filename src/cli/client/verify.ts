@@ -19,7 +19,6 @@ export interface DeliveryFlags {
   outputId?: string;
   outputIdHeader?: string;
   filter?: string;
-  expandAny?: boolean;
   ordered?: boolean;
 }
 
@@ -62,18 +61,17 @@ export function addDeliveryOptions(command: Command): Command {
     .option('--output-id <expression>', 'what identifies an output, if that differs')
     .addOption(new Option('--output-id-header <name>', 'the header that identifies an output').conflicts('outputId'))
     .option('--filter <expression>', 'only the inputs that match need an output')
-    .option('--expand-any', 'look up the type of a Protobuf Any in all subjects')
     .option('--ordered', 'check the order within each key (default, if the output is a topic)')
     .option('--no-ordered', 'allow any order');
 }
 
 export function deliveryRules(flags: DeliveryFlags): Omit<DeliveryCheck, 'from' | 'to' | 'ids'> {
-  const { guarantee, filter, expandAny, ordered } = flags;
+  const { guarantee, filter, ordered } = flags;
   const identity = (fields: Record<'expression' | 'header', string | undefined>) =>
     (fields.expression ?? fields.header) === undefined ? undefined : given(fields);
   const id = identity({ expression: flags.id, header: flags.idHeader });
   const outputId = identity({ expression: flags.outputId, header: flags.outputIdHeader });
-  return given({ guarantee, filter, expandAny, ordered, id, outputId });
+  return given({ guarantee, filter, ordered, id, outputId });
 }
 
 async function checkOf(context: Context, topics: { from: string; to: string[] }, flags: Flags): Promise<DeliveryCheck> {

@@ -32,7 +32,6 @@ interface WaitFlags extends ConnectionFlags {
   members?: number;
   topic?: string;
   filter?: string;
-  expandAny?: boolean;
   atLeast?: number;
   timeout: number;
 }
@@ -44,7 +43,6 @@ export function defineWait(wait: Command, select: Select, selectPlainWait: (comm
     .option('--members <count>', 'until the group is stable with this many members', wholeNumber(0))
     .addOption(new Option('--topic <topic>', 'until every partition of this topic has a leader').conflicts('group'))
     .option('--filter <expression>', "until the topic has a record that matches, such as 'value.total > 10'")
-    .option('--expand-any', 'look up the type of a Protobuf Any in all subjects')
     .option('--at-least <count>', 'until the topic has this many records, or this many that match', wholeNumber(1))
     .addOption(
       new Option('--timeout <seconds>', 'give up after this many seconds').argParser(timeoutMs).default(60_000, '60'),
@@ -74,17 +72,14 @@ export function defineWait(wait: Command, select: Select, selectPlainWait: (comm
   );
 }
 
-function conditionOf(
-  { group, lag, members, topic, filter, atLeast, expandAny }: WaitFlags,
-  wait: Command,
-): WaitCondition | null {
+function conditionOf({ group, lag, members, topic, filter, atLeast }: WaitFlags, wait: Command): WaitCondition | null {
   const hasTarget = lag !== undefined || members !== undefined;
   if (group === undefined && hasTarget) wait.error('error: --lag and --members need --group.');
   const countsRecords = filter !== undefined || atLeast !== undefined;
   if (topic === undefined && countsRecords) wait.error('error: --filter and --at-least need --topic.');
   if (group !== undefined) return { group, ...given({ lag, members }) };
   if (topic === undefined) return null;
-  return countsRecords ? { topic, ...given({ filter, atLeast, expandAny }) } : { topic, leaders: true };
+  return countsRecords ? { topic, ...given({ filter, atLeast }) } : { topic, leaders: true };
 }
 
 async function waitFor(context: Context, condition: WaitCondition | null, limitMs: number): Promise<void> {

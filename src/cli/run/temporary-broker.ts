@@ -78,7 +78,7 @@ export function startTemporaryBroker(
     const backend = localBackend(managed.links, 'owner');
     const warnFromAdvice = async (): Promise<void> => {
       if (logger === log || hasAdvised || managed.links().memberIds().length === 1) return;
-      const failure = (await backend('advice', { shortcuts: true })).find(({ kind }) => kind === FAILS_ON_KAFKA);
+      const failure = (await backend('advice', {})).find(({ kind }) => kind === FAILS_ON_KAFKA);
       if (failure !== undefined) warnOfFailure(logger, failure);
     };
     // The command may have left brokers down or paused, which must not change or delay its result.

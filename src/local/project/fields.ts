@@ -38,7 +38,8 @@ function fields<Name extends string>(properties: Record<Name, Shape>, ...require
   return { type: 'object', properties, required, additionalProperties: false };
 }
 
-const topic = fields<keyof BrokerTopic | 'seed'>(
+/** `expandAny` is a field of version 1 of the file, which must still load. */
+const topic = fields<keyof BrokerTopic | 'seed' | 'expandAny'>(
   {
     name: text,
     partitions: integer(1),
@@ -51,7 +52,7 @@ const topic = fields<keyof BrokerTopic | 'seed'>(
     keyMessage: text,
     valueMessage: text,
     schemaIdIn: text,
-    expandAny: flag,
+    expandAny: { ...flag, description: 'Has no effect. A Protobuf Any always takes its JSON form.' },
     partitioner: choice(PARTITIONERS),
   },
   'name',

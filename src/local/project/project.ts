@@ -41,7 +41,7 @@ import { unknownName, YamlFile } from './yaml-file.ts';
 
 const FILE_BYTES_MAX = 1024 * 1024;
 
-type FileTopic = Omit<BrokerTopic, 'records'> & { seed?: string; records?: string[] };
+type FileTopic = Omit<BrokerTopic, 'records'> & { seed?: string; expandAny?: boolean; records?: string[] };
 type Content = Omit<BrokerOptions, 'topics' | 'schemas' | 'acls' | 'from'> & {
   topics?: (string | FileTopic)[];
   schemas?: Record<string, string | NewSchema>;
@@ -171,7 +171,7 @@ export class Project {
     return key === undefined ? '' : this.describe(key, '');
   }
 
-  #seeded(key: string, { seed, records, ...topic }: FileTopic): GivenTopic {
+  #seeded(key: string, { seed, records, expandAny: _, ...topic }: FileTopic): GivenTopic {
     if (seed && records) this.fail(key, "A topic takes 'seed' or 'records'. Keep one of them.");
     if (!seed && !records) return topic;
     const source = (): RecordSource =>

@@ -79,7 +79,7 @@ export class TopicFeeder implements Feeder {
         topic,
         partitions: partitions.map(({ partition }) => partition),
         samples: await this.#readSamples(schemas),
-        encoder: await RecordEncoder.create(session, topic, { ...schemas, expandAny: delivery.expandAny === true }),
+        encoder: await RecordEncoder.create(session, topic, schemas),
       };
       for (const index of target.samples.keys()) await afterLookups(() => this.#record(target, index));
       this.#targets.push(target);

@@ -29,12 +29,6 @@ export const filterField = () =>
     'A CEL expression that a record must match, such as value.total > 10 && headers.source == "test".',
   );
 
-export const expandAnyField = () =>
-  optional(
-    flag(),
-    'Gives a Protobuf Any its JSON form if any subject declares its type, even one that the schema does not import.',
-  );
-
 export const searchField = () =>
   optional(
     v.pipe(

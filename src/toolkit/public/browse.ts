@@ -75,8 +75,6 @@ export interface RecordFilter {
   readonly columns?: readonly string[] | undefined;
   /** Decodes the keys and values that name a schema. `search` then also matches their decoded text. */
   readonly decode?: boolean | undefined;
-  /** Gives a Protobuf Any its JSON form if any subject declares its type, even one that the schema does not import. */
-  readonly expandAny?: boolean | undefined;
   /** With decode, shows Avro's dates and times as ISO 8601 text. A filter and a search still see their numbers. */
   readonly formatTimes?: boolean | undefined;
   /** The most records to return, up to 500. Defaults to 50. */
@@ -166,8 +164,6 @@ export interface ReadRecordOptions extends RecordAddress {
   /** The limit on the key, on the value, and on the headers together. The default and the maximum are 16 MiB. */
   readonly maxBytes?: number | undefined;
   readonly decode?: boolean | undefined;
-  /** Gives a Protobuf Any its JSON form if any subject declares its type, even one that the schema does not import. */
-  readonly expandAny?: boolean | undefined;
   /** With decode, shows Avro's dates and times as ISO 8601 text. A filter and a search still see their numbers. */
   readonly formatTimes?: boolean | undefined;
 }

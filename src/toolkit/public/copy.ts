@@ -7,8 +7,6 @@ export interface CopyOptions {
   readonly to: string;
   /** An expression of the filter language, such as `value.total > 10`. */
   readonly filter?: string;
-  /** Gives a Protobuf Any its JSON form if any subject declares its type, even one that the schema does not import. */
-  readonly expandAny?: boolean;
   /** Plain text that a key, a value or a header must contain, in upper or lower case. */
   readonly search?: string;
   /** Reads only this partition. */

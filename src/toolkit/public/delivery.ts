@@ -21,8 +21,6 @@ export interface DeliveryCheck {
   readonly outputId?: RecordIdentity;
   /** An expression of the filter language. Only the inputs that match it must have an output. */
   readonly filter?: string;
-  /** Gives a Protobuf Any its JSON form if any subject declares its type, even one that the schema does not import. */
-  readonly expandAny?: boolean;
   /** Whether a change of order within a key is a violation. Defaults to true with `to`, and to false with `ids`. */
   readonly ordered?: boolean;
 }
@@ -42,11 +40,6 @@ export interface DeliveryReport {
   readonly unmatched: number;
   /** Sentences about the records that an open transaction, deletion or compaction may have hidden from the check. */
   readonly notes: readonly string[];
-}
-
-export interface AdviceOptions {
-  /** Also lists the calls that fail on Apache Kafka, and succeeded only because of a shortcut. */
-  readonly shortcuts?: boolean;
 }
 
 /** A risk that the broker can see in how a client behaves. */

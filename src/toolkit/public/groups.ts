@@ -109,8 +109,6 @@ export type WaitCondition = (
       readonly leaders?: boolean;
       /** The topic has a committed record that matches this expression, such as `value.total > 10`. */
       readonly filter?: string;
-      /** Gives a Protobuf Any its JSON form if any subject declares its type, even one that the schema does not import. */
-      readonly expandAny?: boolean;
       /** The topic has this many committed records, or this many that match `filter`. */
       readonly atLeast?: number;
     }

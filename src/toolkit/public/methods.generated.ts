@@ -3,7 +3,7 @@
 import type { ChaosStatus } from './chaos.ts';
 import type { ClusterStatus } from './cluster.ts';
 import type { ConfigChanges, ConfigEntry, GroupConfigEntry } from './configs.ts';
-import type { Advice, AdviceOptions, DeliveryCheck, DeliveryReport } from './delivery.ts';
+import type { Advice, DeliveryCheck, DeliveryReport } from './delivery.ts';
 import type { ExplainOptions, Explanation } from './explain.ts';
 import type { FaultStatus } from './faults.ts';
 import type { GroupDetails, GroupSummary, WaitCondition } from './groups.ts';
@@ -215,8 +215,8 @@ export abstract class PlainMethods {
   }
 
   /** Lists what is risky in how the clients behave, with the setting to change. */
-  async advice(options?: AdviceOptions): Promise<Advice[]> {
-    return this.#call('advice', optional(options));
+  async advice(): Promise<Advice[]> {
+    return this.#call('advice', {});
   }
 
   /** Says why the consumers of a group, or of every group, get no records, and what to do about it. */

@@ -20,7 +20,7 @@ import type { ClusterStatus, FaultChoices, PartitionState } from './cluster.ts';
 import type { ConfigChanges, ConfigEntry, GroupConfigEntry } from './configs.ts';
 import type { CopyOptions, CopyStep, CopyStepOptions } from './copy.ts';
 import { type Details, define, type Need } from './definition.ts';
-import type { Advice, AdviceOptions, DeliveryCheck, DeliveryReport } from './delivery.ts';
+import type { Advice, DeliveryCheck, DeliveryReport } from './delivery.ts';
 import type { EventOptions, EventPage } from './events.ts';
 import type { ExplainOptions, Explanation } from './explain.ts';
 import type { FaultRule, FaultStatus } from './faults.ts';
@@ -523,9 +523,9 @@ export const DEFINITIONS = {
     command: 'verify',
   }),
   /** Lists what is risky in how the clients behave, with the setting to change. */
-  advice: define('GET /advice')<AdviceOptions, Advice[]>({
+  advice: define('GET /advice')<NoInput, Advice[]>({
     summary: 'List the risks in how the clients behave',
-    signature: 'advice(options?)',
+    signature: 'advice()',
     needs: ['DESCRIBE CLUSTER'],
     command: 'advice',
   }),

@@ -59,8 +59,6 @@ export interface RecordsOptions extends PlainSchemas {
   readonly isolation?: 'read_committed' | 'read_uncommitted';
   /** Decodes the keys and values that name a schema of the registry. `key` and `value` still hold the stored bytes. */
   readonly decode?: boolean;
-  /** Gives a Protobuf Any its JSON form if any subject declares its type, even one that the schema does not import. */
-  readonly expandAny?: boolean;
 }
 
 /** Selects the JSON form in which every record has the same fields, and its key, value and headers are in base64. */

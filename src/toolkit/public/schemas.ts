@@ -112,8 +112,6 @@ export interface ProduceOptions {
    * `none` writes only the payload, and is the default where the topic's settings name a schema.
    */
   readonly schemaIdIn?: 'prefix' | 'header' | 'none';
-  /** Gives a Protobuf Any its JSON form if any subject declares its type, even one that the schema does not import. */
-  readonly expandAny?: boolean;
 }
 
 /** The schemas of keys and values that carry no schema id. */

@@ -240,7 +240,6 @@ describe.skipIf(browser.kind === 'missing')(suiteTitle("the console's schemas", 
     const event = (id: string) => ({ body: { '@type': 'x/shop.Cart', id } });
     await kafka.produce('events', [{ value: event('first') }, { value: event('other') }], {
       valueSchema: 'events-value',
-      expandAny: true,
     });
     const page = await openConsole(
       kafka,

@@ -26,7 +26,6 @@ interface Fields {
   readonly topic?: string;
   readonly leaders?: boolean;
   readonly filter?: string;
-  readonly expandAny?: boolean;
   readonly atLeast?: number;
 }
 
@@ -52,12 +51,12 @@ const SHARE_WORDS = {
 
 export async function waitFor(session: ClientSession, input: WaitCondition): Promise<null> {
   const { timeoutMs = defaultWaitMs(session) } = input;
-  const { topic, filter, expandAny = false, atLeast = filter === undefined ? 0 : 1 }: Fields = input;
+  const { topic, filter, atLeast = filter === undefined ? 0 : 1 }: Fields = input;
   const condition = conditionOf(session.client, input);
   if (topic === undefined || atLeast === 0) await pollUntil(session, { ...condition, timeoutMs });
   else {
     // Reading needs the leader of every partition, so this also waits for `leaders`.
-    await awaitRecords(session, { topic, atLeast, timeoutMs, expandAny, ...(filter === undefined ? {} : { filter }) });
+    await awaitRecords(session, { topic, atLeast, timeoutMs, ...(filter === undefined ? {} : { filter }) });
   }
   await condition.warn?.(session);
   return null;

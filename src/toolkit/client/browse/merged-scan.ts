@@ -20,8 +20,7 @@ import { RecordSearch } from './record-search.ts';
 import type { Scan, ScanRange } from './scan.ts';
 import type { TopicLog } from './topic-log.ts';
 
-export interface ScanOptions
-  extends Pick<PageOptions, 'search' | 'filter' | 'columns' | 'decode' | 'expandAny' | 'order' | 'limit'> {
+export interface ScanOptions extends Pick<PageOptions, 'search' | 'filter' | 'columns' | 'decode' | 'order' | 'limit'> {
   /**
    * Receives each record in order, and returns the size of the result so far. `scanBytes` is the memory that the scans
    * hold meanwhile.
@@ -55,16 +54,7 @@ const FIRST_FETCH_PARTITIONS = 64;
 export async function scanPartitions(
   log: TopicLog,
   ranges: readonly ScanRange[],
-  {
-    search: text = '',
-    filter,
-    columns = [],
-    expandAny = false,
-    decode = expandAny,
-    order,
-    limit = LIMIT_DEFAULT,
-    onRecord,
-  }: ScanOptions,
+  { search: text = '', filter, columns = [], decode = false, order, limit = LIMIT_DEFAULT, onRecord }: ScanOptions,
 ): Promise<ScanResult> {
   const { clock, onResultBytes } = log.session;
   const { name: topic, decoder, budget } = log;

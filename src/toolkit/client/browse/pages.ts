@@ -37,7 +37,7 @@ const UNKNOWN: Place = { offset: null, timestamp: null };
 const AT_ZERO: Place = { offset: 0, timestamp: null };
 
 export async function browseRecords(session: ClientSession, options: PageOptions): Promise<RecordPage> {
-  const log = await TopicLog.open(session, options.topic, options.expandAny);
+  const log = await TopicLog.open(session, options.topic);
   const { records, onRecord } = collector(log, PREVIEW, options);
   const { progress, position } = await readPage(log, options, onRecord);
   return { records, position, ...progress };
@@ -47,7 +47,7 @@ export async function exportRecords(session: ClientSession, options: Input<'expo
   const budget = timeSlices(session);
   const lines: string[] = [];
   let bytes = 0;
-  const log = await TopicLog.open(session, options.topic, options.expandAny);
+  const log = await TopicLog.open(session, options.topic);
   const { progress } = await readPage(log, options, async (record, scanBytes) => {
     const line = await runTimeSliced(lineOf(session, record, bytes + scanBytes, options.encoding), budget);
     lines.push(line);
@@ -83,7 +83,7 @@ function* lineOf(
 
 export async function tailRecords(session: ClientSession, options: TailOptions): Promise<RecordTail> {
   const previous = decodeBookmark(options.position, 'position');
-  const log = await TopicLog.open(session, options.topic, options.expandAny);
+  const log = await TopicLog.open(session, options.topic);
   const recreated = previous.topicId !== log.id;
   const placeOf = (partition: number): Place => (recreated ? undefined : previous.places.get(partition)) ?? AT_ZERO;
   const partitions = log.partitions(options.partition);
@@ -114,7 +114,7 @@ export async function tailRecords(session: ClientSession, options: TailOptions):
 
 export async function readRecord(session: ClientSession, options: ReadRecordOptions): Promise<BrowsedRecord> {
   const { topic, partition, offset, maxBytes = RECORD_BYTES_MAX } = options;
-  const log = await TopicLog.open(session, topic, options.expandAny);
+  const log = await TopicLog.open(session, topic);
   const range = (await log.ranges(log.partitions(partition))).get(partition);
   const place = `offset ${offset} in partition ${partition} of topic ${quoted(topic)}`;
   const missing = (reason: string) => new TestkitError('OTTLA_NOT_FOUND', `There is no record at ${place}. ${reason}`);
@@ -127,7 +127,7 @@ export async function readRecord(session: ClientSession, options: ReadRecordOpti
   const only = { partition, startOffset: offset, endOffset: offset + 1 };
   const { scans } = await scanPartitions(log, [only], {
     limit: 1,
-    decode: options.decode ?? options.expandAny,
+    decode: options.decode,
     onRecord,
   });
   if (records[0] !== undefined) return records[0];

@@ -44,24 +44,24 @@ export class TopicLog {
   #located: readonly LocatedPartition[];
   #retryCount = 0;
 
-  private constructor(session: ClientSession, name: string, metadata: TopicMetadata, expandAny: boolean) {
+  private constructor(session: ClientSession, name: string, metadata: TopicMetadata) {
     this.session = session;
     this.name = name;
     this.id = metadata.topicId;
-    this.decoder = new RecordDecoder(session, { expandAny });
+    this.decoder = new RecordDecoder(session);
     this.budget = this.decoder.withLookups(timeSlices(session, SLICE_MS));
     this.#metadata = metadata;
     this.#located = partitionsOf(metadata);
   }
 
-  static async open(session: ClientSession, name: string, expandAny = false): Promise<TopicLog> {
+  static async open(session: ClientSession, name: string): Promise<TopicLog> {
     const { client } = session;
     const metadata = await client.retrying(() => client.topic(name));
     // An empty topic is never fetched from, so the brokers would not refuse it.
     if (session.permissions?.().allows('READ', 'TOPIC', name) === false) {
       throw requestError(`read topic ${quoted(name)}`, 'TOPIC_AUTHORIZATION_FAILED');
     }
-    return new TopicLog(session, name, metadata, expandAny);
+    return new TopicLog(session, name, metadata);
   }
 
   /** Returns the given partition, or else all of them. */

@@ -31,7 +31,7 @@ export async function copyRecords(session: ClientSession, query: Query): Promise
   const { topic, filter, search, cursor, max = Number.POSITIVE_INFINITY } = query;
   assertValid(query);
   const earlier = cursor === undefined ? null : decodeCursor(cursor);
-  const decoder = new RecordDecoder(session, { expandAny: query.expandAny });
+  const decoder = new RecordDecoder(session);
   const matcher = new RecordMatcher(session, { filter, search, decode: true, decoder, failures: earlier?.failures });
   let progress = earlier;
   try {

@@ -30,8 +30,8 @@ export class Comparison {
   #firstUnmatched: string | null = null;
 
   /** Throws a TestkitError if an expression is not valid. */
-  constructor(session: ClientSession, { filter, id, outputId = id, expandAny }: DeliveryCheck) {
-    const decoder = new RecordDecoder(session, { expandAny });
+  constructor(session: ClientSession, { filter, id, outputId = id }: DeliveryCheck) {
+    const decoder = new RecordDecoder(session);
     this.#session = session;
     this.#budget = decoder.withLookups(timeSlices(session));
     this.#matcher = new RecordMatcher(session, { filter, decoder });

@@ -37,7 +37,7 @@ interface Sink {
 }
 
 export async function readTopic(session: ClientSession, given: Query): Promise<RecordData[]> {
-  const query = { ...given, decode: given.decode ?? (given.schemaIdIn === 'none' || given.expandAny === true) };
+  const query = { ...given, decode: given.decode ?? given.schemaIdIn === 'none' };
   assertCounts(query);
   await checkPlainSchemas(session, query.topic, query);
   const collection = await readInto(session, query, () => new RecordCollection(query.max));

@@ -25,10 +25,6 @@ interface Payload {
 
 export type RecordContent = Pick<RecordData, 'topic' | 'key' | 'value' | 'rawHeaders'>;
 
-export interface DecoderOptions extends PlainSchemas {
-  readonly expandAny?: boolean | undefined;
-}
-
 interface Decoded {
   readonly schema?: RecordSchema;
   readonly json?: string;
@@ -43,7 +39,7 @@ export class RecordDecoder {
   readonly #schemas: RecordSchemas;
   readonly #budget: SliceBudget;
   readonly #session: MappingSession;
-  readonly #given: DecoderOptions;
+  readonly #given: PlainSchemas;
   readonly #mappings = new Map<string, PlainSchemas>();
   #messages: RegisteredMessages | undefined;
   #messagesExpiryMs = Number.POSITIVE_INFINITY;
@@ -51,7 +47,7 @@ export class RecordDecoder {
   #lookup: Promise<void> | null = null;
 
   /** The given schemas take precedence over a topic's mapping, which takes precedence over what a record names. */
-  constructor(session: MappingSession, given: DecoderOptions = {}) {
+  constructor(session: MappingSession, given: PlainSchemas = {}) {
     this.#session = session;
     this.#given = given;
     this.#schemas = new RecordSchemas(session);
@@ -150,7 +146,7 @@ export class RecordDecoder {
     for (;;) {
       const found = this.#schemas.get(query);
       if (typeof found === 'string') return { error: shortened(found, REASON_LENGTH_MAX) };
-      if (found?.type === 'PROTOBUF' && this.#given.expandAny) return yield* this.#expanded(field, framed, found);
+      if (found?.type === 'PROTOBUF') return yield* this.#expanded(field, framed, found);
       if (found !== undefined) return decoded(field, framed, found, { formatTimes });
       this.#lookup ??= this.#schemas.lookUp(query).finally(() => {
         this.#lookup = null;

@@ -38,7 +38,7 @@ interface FieldSchema {
   readonly field: RecordField;
   readonly parsed: ParsedSchema;
   readonly message: string | undefined;
-  readonly findMessage: MessageFinder | undefined;
+  readonly findMessage: MessageFinder;
   /** Such as `schema 5 of subject "orders-value"`. */
   readonly name: string;
   readonly prefix: Buffer;
@@ -56,7 +56,7 @@ export class RecordEncoder {
   static async create(session: MappingSession, topic: string, options: ProduceOptions): Promise<RecordEncoder> {
     const api = new RegistryApi(session);
     const loader = new SchemaLoader(api);
-    const messages = options.expandAny ? new RegisteredMessages(session) : undefined;
+    const messages = new RegisteredMessages(session);
     const schemas: FieldSchema[] = [];
     const hasSchema = (options.keySchema ?? options.valueSchema) !== undefined;
     if (!hasSchema && options.schemaIdIn === 'none') throw invalid('schemaIdIn requires keySchema or valueSchema.');
@@ -82,8 +82,8 @@ export class RecordEncoder {
   }
 
   /**
-   * Each field that has a schema holds JSON text. `name`, such as "line 3", replaces the index in error messages. With
-   * `expandAny`, call this through `afterLookups`.
+   * Each field that has a schema holds JSON text. `name`, such as "line 3", replaces the index in error messages. Call
+   * this through `afterLookups`, because an Any may name the type of another subject.
    */
   encode(record: EncodedRecord, index: number, name?: string): EncodedRecord {
     let result = record;
@@ -117,8 +117,8 @@ export async function encodeWithSchemas(
   const results: EncodedRecord[] = [];
   let bytes = 0;
   for (const record of records) {
-    const encode = (): EncodedRecord => encoder.encode(record, results.length, nameOf?.(results.length));
-    const result = options.expandAny ? await afterLookups(encode) : encode();
+    const pending = afterLookups(() => encoder.encode(record, results.length, nameOf?.(results.length)));
+    const result = pending instanceof Promise ? await pending : pending;
     results.push(result);
     bytes += (result.key?.length ?? 0) + (result.value?.length ?? 0);
     if (bytes > ENCODED_BYTES_MAX) {
@@ -144,7 +144,7 @@ export async function checkPlainSchemas(session: MappingSession, topic: string, 
 interface Lookup {
   readonly api: RegistryApi;
   readonly loader: SchemaLoader;
-  readonly messages: RegisteredMessages | undefined;
+  readonly messages: RegisteredMessages;
   readonly topic: string;
   readonly field: RecordField;
 }
@@ -165,7 +165,7 @@ async function schemaOf(lookup: Lookup, options: ProduceOptions, mapping: PlainS
     throw invalid(`The registry has no GUID for ${name}, so a header cannot name it. Put the id in the prefix.`);
   }
   const prefix = isInHeader ? guidPrefix(stored.guid!) : idPrefix(stored.id);
-  const findMessage = lookup.messages?.finder(stored.subject);
+  const findMessage = lookup.messages.finder(stored.subject);
   try {
     return { field, parsed: await loader.load(stored), message, findMessage, name, prefix, idIn };
   } catch (cause) {

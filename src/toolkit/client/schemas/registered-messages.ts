@@ -21,14 +21,13 @@ export class LookupNeeded extends Error {
   }
 }
 
-export async function afterLookups<Result>(attempt: () => Result): Promise<Result> {
-  for (;;) {
-    try {
-      return attempt();
-    } catch (error) {
-      if (!(error instanceof LookupNeeded)) throw error;
-      await error.lookUp();
-    }
+/** Returns a promise only if there is something to look up, so other records do not pay for one. */
+export function afterLookups<Result>(attempt: () => Result): Result | Promise<Result> {
+  try {
+    return attempt();
+  } catch (error) {
+    if (!(error instanceof LookupNeeded)) throw error;
+    return error.lookUp().then(() => afterLookups(attempt));
   }
 }
 

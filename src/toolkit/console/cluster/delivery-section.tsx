@@ -29,7 +29,6 @@ function checkOf({ from, to, guarantee, id, outputId, filter }: typeof INITIAL_F
     from: names(from),
     to: names(to),
     guarantee,
-    expandAny: true,
     ...(id.trim() !== '' && { id: { expression: id } }),
     ...(outputId.trim() !== '' && { outputId: { expression: outputId } }),
     ...(filter.trim() !== '' && { filter }),

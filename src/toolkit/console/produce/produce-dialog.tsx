@@ -87,7 +87,6 @@ export function ProduceDialog({
     const filled = headers.filter((header) => !header.isNew || header.name !== '' || header.value.text !== '');
     const sentValue = isTombstone ? { ...value, bytes: NULL, encoding: null } : value;
     const { query, body } = produceCallOf({ key, value: sentValue, headers: filled, partition });
-    if (query.has('schemaIdIn')) query.set('expandAny', 'true');
     if (compression !== 'none') query.set('compression', compression);
     if (partitioner !== undefined) query.set('partitioner', partitioner);
     if (isSpread && canSpread) query.set('spread', 'true');

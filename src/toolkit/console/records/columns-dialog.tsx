@@ -94,11 +94,7 @@ function useFields(topic: string, records: readonly BrowsedRecord[]): string[] {
       const long = listed.find(({ truncated, size }) => truncated && size <= SAMPLE_BYTES_MAX);
       if (long === undefined) return [];
       return [
-        await call(
-          'readRecord',
-          { topic, partition: long.partition, offset: long.offset, decode: true, expandAny: true },
-          signal,
-        ),
+        await call('readRecord', { topic, partition: long.partition, offset: long.offset, decode: true }, signal),
       ];
     },
     { everyMs: null },

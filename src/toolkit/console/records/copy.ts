@@ -15,10 +15,7 @@ export interface CopyForm {
 }
 
 /** Throws if a bound is neither an offset nor a time. */
-export function copyInputOf(
-  { topic, partition, search, filter, expandAny }: Selection,
-  form: CopyForm,
-): Input<'copyRecords'> {
+export function copyInputOf({ topic, partition, search, filter }: Selection, form: CopyForm): Input<'copyRecords'> {
   const [first, last] = [boundOf(form.first, 'start'), boundOf(form.last, 'end')];
   if (first && last && 'offset' in first && 'offset' in last && last.offset < first.offset) {
     throw new Error('The last offset is before the first one. Swap the two.');
@@ -32,7 +29,6 @@ export function copyInputOf(
     ...(partition !== undefined && { partition }),
     ...(search !== undefined && { search }),
     ...(filter !== undefined && { filter }),
-    ...(expandAny && { expandAny }),
     ...(first && ('offset' in first ? { startOffset: first.offset } : { since: first.timestamp })),
     ...(last && ('offset' in last ? { endOffset: last.offset + 1 } : { until: last.timestamp + 1 })),
   };

@@ -222,7 +222,7 @@ export class Feed {
   }
 
   async #poll(signal: AbortSignal): Promise<void> {
-    const { topic, partition, search, filter, columns, decode, expandAny, formatTimes, order } = this.#selection;
+    const { topic, partition, search, filter, columns, decode, formatTimes, order } = this.#selection;
     const listed = this.#state.entries ?? [];
     const open = listed.flatMap((entry) =>
       !isGap(entry) && entry.transaction === 'open' && !entry.isDeleted
@@ -233,7 +233,7 @@ export class Feed {
 
     const startMs = performance.now();
     const tail = await this.#source.tail(
-      { topic, partition, search, filter, columns, decode, expandAny, formatTimes, limit: PAGE_SIZE, position, open },
+      { topic, partition, search, filter, columns, decode, formatTimes, limit: PAGE_SIZE, position, open },
       signal,
     );
     signal.throwIfAborted();

@@ -63,7 +63,7 @@ interface RecordForms {
 }
 
 async function readForms(topic: string, address: RecordAddress, signal: AbortSignal): Promise<RecordForms> {
-  const input = { topic, ...address, decode: true, expandAny: true };
+  const input = { topic, ...address, decode: true };
   const record = await call('readRecord', input, signal);
   const hasAvro = [record.key, record.value].some((content) => decodedOf(content)?.schema.type === 'AVRO');
   return { record, formatted: hasAvro ? await call('readRecord', { ...input, formatTimes: true }, signal) : undefined };

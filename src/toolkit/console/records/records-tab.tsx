@@ -56,7 +56,7 @@ export function RecordsTab({ topic, partitionCount, hasRecords }: RecordsTabProp
   const selected = address && addressOf(address);
   const [search, partition] = [query.get('search') || undefined, wholeNumberIn(query.get('partition'))];
   const filter = query.get('filter')?.trim() || undefined;
-  const selection: Selection = { topic, search, filter, partition, order, decode: true, expandAny: true, ...jump };
+  const selection: Selection = { topic, search, filter, partition, order, decode: true, ...jump };
   const shown = useDisplay(topic);
   const columns = shown.display.columns.length > 0 ? shown.display.columns : undefined;
 

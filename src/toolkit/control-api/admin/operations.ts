@@ -10,7 +10,7 @@ import { trimTopic } from '../../client/admin/trim.ts';
 import { integer } from '../../client/checked-input.ts';
 import type { ClientSession } from '../../client/client-session.ts';
 import { timeoutField } from '../../client/wait-timeouts.ts';
-import { expandAnyField, filterField, flag, name, noInput, optional, text } from '../input-fields.ts';
+import { filterField, flag, name, noInput, optional, text } from '../input-fields.ts';
 import type { Implementations } from '../operation.ts';
 
 const INT16_MAX = 0x7fff;
@@ -131,7 +131,6 @@ export const adminOperations = {
         topic: v.optional(name('Waits until this topic exists.')),
         leaders: optional(flag(), 'Also waits until every partition of the topic has a live leader.'),
         filter: filterField(),
-        expandAny: expandAnyField(),
         atLeast: optional(integer(0), 'Waits until the topic has this many committed records, or matches of filter.'),
         timeoutMs: v.pipe(timeoutField(), v.description('How long to wait for the condition. Defaults to 4000.')),
       }),

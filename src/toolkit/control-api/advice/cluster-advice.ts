@@ -6,7 +6,7 @@ import { groupedBy } from '../../../base/grouped-by.ts';
 import { mapInSteps, runTimeSliced } from '../../../base/steps.ts';
 import { timeSlices } from '../../../base/time-slices.ts';
 import { isInternalTopic } from '../../../base/topic-name.ts';
-import type { Advice, AdviceOptions } from '../../public/delivery.ts';
+import type { Advice } from '../../public/delivery.ts';
 import { askAll } from '../broker-insight.ts';
 import { hasHistory } from '../delivery/history.ts';
 import { callReachable, type NodeOperation } from '../link/cluster-links.ts';
@@ -44,14 +44,14 @@ export const readHabits: NodeOperation<null, BrokerNotes> = {
     habits: node.habits.notes.map(({ habit, samples }) => ({
       ...habit,
       isSampled: samples.length > 0,
-      // Released tests without chaos expect no advice for a consumer with default settings.
+      // Most clients start at the latest offset by default, so without this rule nearly every consumer would be listed.
       foundNoCommit: habit.foundNoCommit && hasHistory(node),
     })),
     gap: node.habits.hasDropped ? 'dropped' : node.events.recent.lostUntilMs === null ? null : 'lost',
   }),
 };
 
-export async function advice(session: Session, { shortcuts }: AdviceOptions = {}): Promise<Advice[]> {
+export async function advice(session: Session): Promise<Advice[]> {
   const { cluster, client } = session;
   const brokers = await unlessAborted(callReachable(cluster, readHabits, null, CALL_TIMEOUT_MS), session.signal);
   const gaps = cluster.memberIds().flatMap((nodeId) => {
@@ -83,7 +83,7 @@ export async function advice(session: Session, { shortcuts }: AdviceOptions = {}
       const usage = { clientId, topic, habits: own };
       const early = earlyCommits.find((each) => each.topic === topic && each.clientId === clientId);
       return [
-        ...(shortcuts ? shortcutAdvice(usage) : []),
+        ...shortcutAdvice(usage),
         ...producerAdvice(usage),
         ...consumerAdvice(usage, transactions, mayDescribeGroup),
         ...(early

@@ -4,7 +4,7 @@ import { browseRecords, exportRecords, RECORD_BYTES_MAX, readRecord, tailRecords
 import { topicStatistics } from '../../client/browse/topic-statistics.ts';
 import { integer } from '../../client/checked-input.ts';
 import { PARTITION_MAX } from '../../client/records/encoded-record.ts';
-import { expandAnyField, expression, filterField, flag, optional, searchField, topicField } from '../input-fields.ts';
+import { expression, filterField, flag, optional, searchField, topicField } from '../input-fields.ts';
 import type { Implementations } from '../operation.ts';
 import { encodingField } from '../records/operations.ts';
 import { decodeField } from '../schemas/operations.ts';
@@ -24,7 +24,6 @@ const filterFields = () => ({
   filter: filterField(),
   limit: optional(integer(1, LIMIT_MAX), 'The most records to return. Defaults to 50.'),
   decode: decodeField(),
-  expandAny: expandAnyField(),
 });
 
 const columnsField = () =>
@@ -89,7 +88,6 @@ export const browseOperations = {
         ...addressFields(),
         maxBytes: optional(integer(0, RECORD_BYTES_MAX), 'The limit on the key, the value and the headers, each.'),
         decode: decodeField(),
-        expandAny: expandAnyField(),
         formatTimes: formatTimesField(),
       }),
     run: readRecord,

@@ -3,7 +3,7 @@ import { integer } from '../../client/checked-input.ts';
 import type { ClientSession } from '../../client/client-session.ts';
 import { copyRecords } from '../../client/copy/copy-records.ts';
 import { PARTITION_MAX } from '../../client/records/encoded-record.ts';
-import { expandAnyField, filterField, flag, name, optional, searchField, topicField } from '../input-fields.ts';
+import { filterField, flag, name, optional, searchField, topicField } from '../input-fields.ts';
 import type { Implementations } from '../operation.ts';
 import { partitionerField } from '../schemas/operations.ts';
 
@@ -14,7 +14,6 @@ export const copyOperations = {
         topic: topicField(),
         to: name('The topic to write to.'),
         filter: filterField(),
-        expandAny: expandAnyField(),
         search: searchField(),
         partition: optional(integer(0, PARTITION_MAX), 'Reads only this partition.'),
         startOffset: optional(integer(0), 'The first offset to read in each partition.'),

@@ -1,7 +1,7 @@
 import * as v from 'valibot';
 import type { ClientSession } from '../../client/client-session.ts';
 import { verifyDelivery } from '../../client/delivery/verify-delivery.ts';
-import { expandAnyField, expression, flag, name, optional } from '../input-fields.ts';
+import { expression, flag, name, optional } from '../input-fields.ts';
 import type { Implementations } from '../operation.ts';
 
 const TOPICS_MAX = 100;
@@ -38,7 +38,6 @@ export const deliveryOperations = {
         outputId: optional(identity(), 'Identifies the output records. Defaults to id.'),
         filter: optional(expression(), 'A CEL expression. Only the inputs that match it must have an output.'),
         ordered: optional(flag(), 'Whether a change of order within a key is a violation. Defaults to true with to.'),
-        expandAny: expandAnyField(),
       }),
     run: (session, input) => verifyDelivery(session, input),
   },

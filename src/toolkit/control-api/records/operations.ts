@@ -16,7 +16,7 @@ import { encodeWithSchemas } from '../../client/schemas/record-encoder.ts';
 import { timeoutField } from '../../client/wait-timeouts.ts';
 import type { NewRecord, RecordPosition } from '../../public/records.ts';
 import type { ProduceOptions } from '../../public/schemas.ts';
-import { expandAnyField, expression, optional, topicField } from '../input-fields.ts';
+import { expression, optional, topicField } from '../input-fields.ts';
 import type { Implementations } from '../operation.ts';
 import { decodeField, plainSchemaFields, produceOptionFields } from '../schemas/operations.ts';
 
@@ -63,7 +63,6 @@ export const recordOperations = {
         encoding: encodingField(),
         decode: decodeField(),
         ...plainSchemaFields(),
-        expandAny: expandAnyField(),
       }),
     run: readTopic,
   },

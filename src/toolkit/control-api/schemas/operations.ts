@@ -8,7 +8,7 @@ import { INT32_MAX, SCHEMA_TYPES } from '../../client/schemas/registry-entries.t
 import { schemaExample } from '../../client/schemas/schema-example.ts';
 import { checkSchema, deleteSubject, registerSchema, setCompatibility } from '../../client/schemas/subject-changes.ts';
 import { describeSchema, listSchemas } from '../../client/schemas/subjects.ts';
-import { described, expandAnyField, noInput, optional } from '../input-fields.ts';
+import { described, noInput, optional } from '../input-fields.ts';
 import type { Implementations } from '../operation.ts';
 
 const subjectName = (rule = 'must be the name of a subject') => v.pipe(v.string(rule), v.nonEmpty(rule));
@@ -80,7 +80,6 @@ export function produceOptionFields() {
     ),
     partitioner: partitionerField(),
     ...schemaFields('Encodes'),
-    expandAny: expandAnyField(),
     schemaIdIn: optional(
       v.picklist(['prefix', 'header', 'none']),
       "Defaults to prefix, which puts the id before the payload. header puts the schema's GUID in a header. none writes only the payload, and is the default where the topic's settings name a schema.",

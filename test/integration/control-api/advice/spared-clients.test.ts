@@ -23,7 +23,7 @@ async function start(options = {}, host = (advertised) => advertised) {
     await consumer.disconnect();
   };
   const listed = async () =>
-    (await kafka.advice({ shortcuts: true })).flatMap(({ kind, topic }) => (kind === 'fails-on-kafka' ? topic : []));
+    (await kafka.advice()).flatMap(({ kind, topic }) => (kind === 'fails-on-kafka' ? topic : []));
   return { kafka, warnings, send, consume, listed };
 }
 
