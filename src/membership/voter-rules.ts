@@ -25,8 +25,6 @@ export interface QuorumFacts<Each extends Replica> {
   readonly voters: readonly Each[];
   /** The observers that have a controller listener and have caught up. */
   readonly candidates: readonly Each[];
-  /** Whether an earlier release formed the quorum with these two voters. */
-  readonly keepsTwoVoters: boolean;
 }
 
 export interface VoterChange<Each extends Replica> {
@@ -35,7 +33,7 @@ export interface VoterChange<Each extends Replica> {
 }
 
 export function nextVoterChange<Each extends Replica>(facts: QuorumFacts<Each>): VoterChange<Each> | null {
-  const { leaderId, voters, keepsTwoVoters } = facts;
+  const { leaderId, voters } = facts;
   const candidates = facts.candidates.filter(({ silentMs }) => silentMs < GONE_AFTER_MS);
   const hasSuccessor = (voter: Each): boolean =>
     candidates.some(({ nodeId, silentMs }) => nodeId === voter.nodeId && silentMs < voter.silentMs);
@@ -51,5 +49,5 @@ export function nextVoterChange<Each extends Replica>(facts: QuorumFacts<Each>):
   const newcomerCount = new Set(newcomers.map(({ nodeId }) => nodeId)).size;
   if (gone.length === 0 && voters.length + newcomerCount >= VOTERS_MAX) return { kind: 'add', replica: newcomers[0]! };
   const follower = voters.find(({ nodeId }) => nodeId !== leaderId);
-  return voters.length === 2 && !keepsTwoVoters ? { kind: 'remove', replica: follower! } : null;
+  return voters.length === 2 ? { kind: 'remove', replica: follower! } : null;
 }

@@ -55,8 +55,6 @@ const done: VoterChangeResult = { error: 'NONE', message: null };
 const notLeader: VoterChangeResult = { error: 'NOT_LEADER_OR_FOLLOWER', message: null };
 
 export class VoterChanges {
-  /** Set this if the leader chooses the voters itself. An operator's request is still accepted. */
-  refusesAutoJoin = false;
   readonly #leader: VoterChangeLeader;
   readonly #reported: ReportedVoters;
   #pending = false;
@@ -73,10 +71,6 @@ export class VoterChanges {
   ): Promise<VoterChangeResult> {
     const address = voter.endpoints.find(({ name }) => name === this.#leader.listenerName);
     if (this.#leader.leadership() === null) return notLeader;
-    // Only auto-join does not wait for the commit.
-    if (this.refusesAutoJoin && !options.ackWhenCommitted) {
-      return failed('INVALID_REQUEST', 'The leader chooses the voters.');
-    }
     if (voter.voterId < 0 || voter.directoryId === ZERO_UUID) {
       return failed('INVALID_REQUEST', INVALID_VOTER);
     }

@@ -84,7 +84,11 @@ describe.each(releases)('data stored by release %s', (release) => {
     // Followers rejoin the ISR, and coordinators load, after the brokers start serving. Subjects added since the release are not compared.
     await eventually(async () => expect(await readStoredState(client, isSecured)).toMatchObject(state));
     await writeMore(client, expectation, nowMs);
-    if (metAtStandIn) expect(await readVoters(client)).toEqual(voters);
+    if (metAtStandIn) {
+      // The leader reduces a stored quorum of two to one, because two voters tolerate no loss either.
+      const expected = voters!.length === 2 ? [expect.toBeOneOf([...voters!])] : voters;
+      await eventually(async () => expect(await readVoters(client)).toEqual(expected));
+    }
 
     if ('log jobs-0' in state) {
       // An acquisition is not stored, so the first delivery of offset 4 counts only if a clean stop has released it.

@@ -55,8 +55,7 @@ export function asMember(
     const ids = quorum?.raft.voters.voterIds.sort((a, b) => a - b) ?? [];
     const voters = ids.length > 0 ? { ids, offset: quorum!.raft.votersOffset } : member.voters;
     const peers = currentPeers({ ...member, voters }, announced());
-    const keepsTwoVoters = (member.keepsTwoVoters && (ids.length === 0 || ids.length === 2)) || undefined;
-    const next = { ...member, peers, voters, keepsTwoVoters };
+    const next = { ...member, peers, voters };
     if (JSON.stringify(next) === JSON.stringify(member)) return member;
 
     member = next;
@@ -115,7 +114,7 @@ export function asMember(
         quorumOpened(opened) {
           quorum = opened;
           opened.raft.peers.bootstrapServers = controllersOf(member.peers);
-          void new VoterUpkeep(opened, { member: refresh, announced, logger }).run();
+          void new VoterUpkeep(opened, { member: refresh, logger }).run();
         },
         brokerCreated() {},
       },

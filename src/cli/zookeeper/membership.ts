@@ -6,36 +6,29 @@ import type { Endpoint } from '../../config/listeners.ts';
 import { atomicWriteFile } from '../../io/atomic-write.ts';
 import { readTextFile } from '../../io/limited-read.ts';
 import { NodeFileSystem } from '../../io/node-file-system.ts';
-import type { SeenVoters } from '../../membership/placement.ts';
 import { PEERS_FILE } from '../../quorum/directory-contents.ts';
 import {
   type Announcement,
-  isFlag,
   isSeenVoters,
   isText,
   listOf,
+  optional,
   PEER,
   type Peer,
   parsedJson,
   shaped,
-  votersOf,
 } from './protocol.ts';
 
 const FORMAT = 1;
 
-export interface Member extends Pick<Announcement, 'nodeId' | 'clusterId' | 'controller' | 'peers'> {
-  readonly voters: SeenVoters;
-  /** Whether the voters are still the two with which an earlier release formed the quorum. */
-  readonly keepsTwoVoters?: boolean | undefined;
-}
+export type Member = Pick<Announcement, 'nodeId' | 'clusterId' | 'controller' | 'peers' | 'voters'>;
 
-const isStored = shaped<Omit<Member, 'voters'> & Pick<Announcement, 'voters'>>({
+const isStored = shaped<Omit<Member, 'voters'> & Partial<Member>>({
   ...PEER,
   format: (value) => value === FORMAT,
   clusterId: isText,
   peers: listOf(shaped(PEER)),
-  voters: isSeenVoters,
-  keepsTwoVoters: isFlag,
+  voters: optional(isSeenVoters),
 });
 
 /** Returns null if there is no file. Throws ConfigError. */
@@ -49,8 +42,10 @@ export function readMember(directory: string): Member | null {
     );
   }
   const { nodeId, clusterId, controller, peers } = stored;
-  const keepsTwoVoters = stored.voters === undefined || stored.keepsTwoVoters;
-  return { nodeId, clusterId, controller, peers, voters: votersOf(stored), keepsTwoVoters };
+  // In a file without `voters`, every broker with a controller is a voter.
+  const ids = controllersOf([stored, ...peers]).map((each) => each.nodeId);
+  const voters = stored.voters ?? { ids: ids.sort((a, b) => a - b), offset: -1 };
+  return { nodeId, clusterId, controller, peers, voters: { ids: voters.ids, offset: voters.offset } };
 }
 
 export function writeMember(directory: string, member: Member): void {

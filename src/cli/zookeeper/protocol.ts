@@ -31,8 +31,7 @@ export interface Announcement extends Peer {
   readonly listeners: readonly Listener[];
   /** The other brokers of the cluster, including those that are down. */
   readonly peers: readonly Peer[];
-  /** Earlier releases omit this. Each of their brokers that has a controller is a voter. */
-  readonly voters?: SeenVoters | undefined;
+  readonly voters: SeenVoters;
   readonly isStarting?: boolean;
   /** The reason why no other broker can join this one. */
   readonly aloneBecause?: string | undefined;
@@ -66,15 +65,9 @@ export interface ConnectString {
   readonly chroot: string;
 }
 
-export function votersOf({ nodeId, controller, peers, voters }: Omit<Announcement, 'listeners'>): SeenVoters {
-  if (voters !== undefined) return { ids: voters.ids, offset: voters.offset };
-  const ids = [{ nodeId, controller }, ...peers].filter((each) => each.controller !== null).map((each) => each.nodeId);
-  return { ids: ids.sort((a, b) => a - b), offset: -1 };
-}
-
 export function runningBroker(broker: Announcement): RunningBroker {
-  const { nodeId, clusterId, controller, isStarting = false, aloneBecause } = broker;
-  return { nodeId, clusterId, hasController: controller !== null, isStarting, voters: votersOf(broker), aloneBecause };
+  const { nodeId, clusterId, controller, voters, isStarting = false, aloneBecause } = broker;
+  return { nodeId, clusterId, hasController: controller !== null, isStarting, voters, aloneBecause };
 }
 
 /** Parses `host:port,host:port/chroot`. Throws ConfigError. */
@@ -153,7 +146,7 @@ export const isText: Check = (value) => typeof value === 'string';
 /** Errors repeat such a text on a terminal. */
 const isLine: Check = (value) => typeof value === 'string' && value !== '' && !/\p{Cc}/u.test(value);
 const isCount: Check = (value) => Number.isInteger(value) && Number(value) >= 0 && Number(value) < 2 ** 31;
-const optional =
+export const optional =
   (check: Check): Check =>
   (value) =>
     value === undefined || check(value);
@@ -173,15 +166,14 @@ const ENDPOINT = {
   port: (value: unknown) => isCount(value) && Number(value) <= 65_535,
 };
 export const PEER = { nodeId: isCount, controller: (value: unknown) => value === null || shaped(ENDPOINT)(value) };
-export const isFlag = optional((value) => typeof value === 'boolean');
-export const isSeenVoters = optional(shaped({ ids: listOf(isCount), offset: Number.isSafeInteger }));
+export const isSeenVoters = shaped({ ids: listOf(isCount), offset: Number.isSafeInteger });
 const hasAnnouncementFields = shaped<Announcement>({
   ...PEER,
   clusterId: isLine,
   listeners: listOf(shaped({ ...ENDPOINT, name: isLine, securityProtocol: isLine })),
   peers: listOf(shaped(PEER)),
   voters: isSeenVoters,
-  isStarting: isFlag,
+  isStarting: optional((value) => typeof value === 'boolean'),
   aloneBecause: optional(isLine),
 });
 const isAnnouncement: Check = (value) => hasAnnouncementFields(value) && jsonBytes(value) <= REQUEST_BYTES_MAX;

@@ -3,7 +3,7 @@ import { errorMessage } from '../../base/error-text.ts';
 import type { Logger } from '../../base/logger.ts';
 import { sleep } from '../../base/sleep.ts';
 import { systemClock, systemTimer } from '../../base/system.ts';
-import { type Uuid, ZERO_UUID } from '../../base/uuid.ts';
+import type { Uuid } from '../../base/uuid.ts';
 import type { Endpoint } from '../../config/listeners.ts';
 import {
   GONE_AFTER_MS,
@@ -14,10 +14,9 @@ import {
 } from '../../membership/voter-rules.ts';
 import { acceptsConnections } from '../../net/text-sockets.ts';
 import type { MetadataQuorum } from '../../quorum/metadata-quorum.ts';
-import type { QuorumView, ReplicaView } from '../../raft/quorum-view.ts';
+import type { ReplicaView } from '../../raft/quorum-view.ts';
 import { SUPPORTED_KRAFT_VERSIONS } from '../../raft/voter-set.ts';
 import type { Member } from './membership.ts';
-import type { Announcement } from './protocol.ts';
 
 const CHECK_MS = 200;
 
@@ -28,7 +27,6 @@ interface KeyedReplica extends Replica {
 export interface UpkeepOptions {
   /** Returns the member, updated with the quorum's current voters. */
   member(): Member;
-  announced(): readonly Announcement[];
   readonly logger: Logger;
 }
 
@@ -45,8 +43,6 @@ export class VoterUpkeep {
   /** Resolves when the quorum has stopped. */
   async run(): Promise<void> {
     const { raft } = this.#quorum;
-    // The brokers of earlier releases ask to be added whenever they are not voters.
-    raft.voterChanges.refusesAutoJoin = true;
     while (!raft.isStopped) {
       const hasChanged = await this.#check().catch((error: unknown) => {
         this.#options.logger.debug('the voter change failed; retrying', { error: errorMessage(error) });
@@ -66,7 +62,7 @@ export class VoterUpkeep {
     if (facts === null) return false;
     const candidates = facts.candidates.filter(({ nodeId }) => isReached[ids.indexOf(nodeId)]);
     const change = nextVoterChange({ ...facts, candidates });
-    if (change === null || (change.kind === 'add' && change.replica.directoryId === ZERO_UUID)) return false;
+    if (change === null) return false;
     await this.#apply(change);
     return this.#quorum.raft.state === 'leader';
   }
@@ -74,18 +70,14 @@ export class VoterUpkeep {
   /** Rejects if the leader does not make the change. */
   async #apply({ kind, replica: { nodeId, directoryId } }: VoterChange<KeyedReplica>): Promise<void> {
     const { raft, controllerListenerName: name } = this.#quorum;
-    const { transport, requestTimeoutMs: timeoutMs } = raft.options;
     const key = { replicaId: nodeId, directoryId };
     const controller = this.#controllerOf(nodeId);
     const endpoints = controller === null ? [] : [{ name, ...controller }];
     const voter = { voterId: nodeId, directoryId, endpoints, kraftVersions: SUPPORTED_KRAFT_VERSIONS };
-    if (raft.state === 'leader') {
-      const { error, message } = await (kind === 'add'
-        ? raft.voterChanges.add(voter, { timeoutMs, ackWhenCommitted: true })
-        : raft.voterChanges.remove(key));
-      if (error !== 'NONE') throw new Error(message ?? error);
-    } else if (kind === 'add') await transport!.addVoter(raft.leaderAddress!, voter);
-    else await transport!.removeVoter(raft.leaderAddress!, key);
+    const { error, message } = await (kind === 'add'
+      ? raft.voterChanges.add(voter, { timeoutMs: raft.options.requestTimeoutMs, ackWhenCommitted: true })
+      : raft.voterChanges.remove(key));
+    if (error !== 'NONE') throw new Error(message ?? error);
     this.#options.logger.info(kind === 'add' ? 'added a voter to the quorum' : 'removed a voter from the quorum', {
       nodeId,
     });
@@ -96,14 +88,12 @@ export class VoterUpkeep {
     return [member, ...member.peers].find((each) => each.nodeId === nodeId)?.controller ?? null;
   }
 
-  /** Returns null if the voters are not this node's concern. */
+  /** Returns null unless this node leads. */
   #facts(): QuorumFacts<KeyedReplica> | null {
-    const member = this.#options.member();
+    // This call also stores and announces a change of the voters, so followers make it too.
+    const { nodeId } = this.#options.member();
     const view = this.#quorum.raft.describe();
-    return view === null ? this.#factsUnderEarlierRelease(member) : this.#factsOfLeader(member, view);
-  }
-
-  #factsOfLeader({ nodeId, keepsTwoVoters = false }: Member, view: QuorumView): QuorumFacts<KeyedReplica> {
+    if (view === null) return null;
     const { leaderEpoch } = view;
     if (leaderEpoch !== this.#leadership.leaderEpoch) {
       this.#leadership = { leaderEpoch, sinceMs: systemClock.monotonicMs() };
@@ -119,34 +109,6 @@ export class VoterUpkeep {
       .map(replicaOf)
       .filter((each) => each.nodeId !== nodeId && this.#controllerOf(each.nodeId) !== null)
       .sort((a, b) => a.silentMs - b.silentMs);
-    return { leaderId: nodeId, voters: view.voters.map(replicaOf), candidates, keepsTwoVoters };
-  }
-
-  /**
-   * A leader of an earlier release changes no voter by itself, so a candidate requests the changes. It knows only who
-   * is announced, and no directory id but its own.
-   */
-  #factsUnderEarlierRelease({ nodeId, controller }: Member): QuorumFacts<KeyedReplica> | null {
-    const { raft, hasCaughtUp } = this.#quorum;
-    const { directoryId } = raft.options.self;
-    const announced = this.#options.announced();
-    const leader = announced.find((broker) => broker.nodeId === raft.leaderId);
-    if (leader === undefined || leader.voters !== undefined) return null;
-    if (controller === null || !hasCaughtUp || raft.voters.has(nodeId, directoryId)) return null;
-    const isRunning = (id: number): boolean => id !== nodeId && announced.some((broker) => broker.nodeId === id);
-    const voters = raft.voters.voters.map((voter) => ({
-      nodeId: voter.voterId,
-      directoryId: voter.directoryId,
-      silentMs: isRunning(voter.voterId) ? 0 : GONE_AFTER_MS,
-    }));
-    const candidates = announced
-      .filter((broker) => broker.controller !== null && (broker.nodeId === nodeId || !raft.voters.voter(broker.nodeId)))
-      .map((broker) => ({
-        nodeId: broker.nodeId,
-        directoryId: broker.nodeId === nodeId ? directoryId : ZERO_UUID,
-        silentMs: 0,
-      }))
-      .sort((a, b) => a.nodeId - b.nodeId);
-    return { leaderId: leader.nodeId, voters, candidates, keepsTwoVoters: true };
+    return { leaderId: nodeId, voters: view.voters.map(replicaOf), candidates };
   }
 }

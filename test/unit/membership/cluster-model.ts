@@ -118,7 +118,6 @@ export class ClusterModel {
       leaderId: cluster.leader.nodeId,
       voters: cluster.voters.map(replicaOf),
       candidates: candidates.filter(this.isRunning).map(replicaOf),
-      keepsTwoVoters: false,
     });
     if (change === null) return;
     const { disk } = change.replica;

@@ -75,16 +75,9 @@ test.each([true, false])('three brokers are recreated one by one, twice, and the
 
 const replica = (nodeId: number, silentMs = 0) => ({ nodeId, silentMs });
 
-test('the two voters of an earlier release stay until a third joins them', () => {
-  const facts = { leaderId: 1, voters: [replica(1), replica(2)], candidates: [], keepsTwoVoters: true };
-  expect(nextVoterChange(facts)).toBeNull();
-  expect(nextVoterChange({ ...facts, voters: [replica(1), replica(2, 9000)] })).toBeNull();
-  expect(nextVoterChange({ ...facts, candidates: [replica(3)] })).toEqual({ kind: 'add', replica: replica(3) });
-});
-
 test('no voter is removed while the others could not commit that', () => {
   const voters = [replica(1), replica(2, 9000), replica(3, 500)];
-  expect(nextVoterChange({ leaderId: 1, voters, candidates: [replica(3)], keepsTwoVoters: false })).toBeNull();
+  expect(nextVoterChange({ leaderId: 1, voters, candidates: [replica(3)] })).toBeNull();
 });
 
 test('a refusal blames the network only if the voters are known to serve', () => {

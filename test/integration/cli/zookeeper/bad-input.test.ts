@@ -14,7 +14,14 @@ import { until } from '../../../support/until.ts';
 
 const HOST = '127.0.0.1';
 const LISTENER = { name: 'A', securityProtocol: 'PLAINTEXT', host: HOST, port: 1 };
-const BROKER = { nodeId: 1, clusterId: 'c', controller: { host: HOST, port: 1 }, listeners: [LISTENER], peers: [] };
+const BROKER = {
+  nodeId: 1,
+  clusterId: 'c',
+  controller: { host: HOST, port: 1 },
+  listeners: [LISTENER],
+  peers: [],
+  voters: { ids: [1], offset: -1 },
+};
 const VIEW = { standInId: 's', ensemble: [], newBrokers: 0, brokers: [BROKER] };
 
 const nested = (depth: number) => '['.repeat(depth) + ']'.repeat(depth);
