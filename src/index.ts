@@ -30,7 +30,7 @@
 
 import { systemClock, systemTimer } from './base/system.ts';
 import { BlockedClientWatch } from './local/blocked-clients.ts';
-import type { BrokerOptions, BrokerTopic, ClusterOptions } from './local/broker-options.ts';
+import type { BrokerOptions, ClusterOptions } from './local/broker-options.ts';
 import { rejectClusterChange, rejectStart } from './local/coded-rejection.ts';
 import { startBroker, startCluster } from './local/embedded-start.ts';
 import type { LocalCluster } from './local/local-cluster.ts';
@@ -41,7 +41,7 @@ import { checkSource, withTopicDefinitions } from './local/start-options.ts';
 import type { Node } from './node/node.ts';
 import { localBackend } from './toolkit/control-api/backend.ts';
 import { connectTo } from './toolkit/control-api/remote/connect.ts';
-import { allowOwnProperties, EmbeddedTestkit } from './toolkit/public/embedded.ts';
+import { EmbeddedTestkit } from './toolkit/public/embedded.ts';
 import type { KerberosFiles } from './toolkit/public/kerberos.ts';
 import { namingPauses } from './toolkit/public/paused-calls.ts';
 import type { ConnectOptions, RemoteBroker } from './toolkit/public/remote.ts';
@@ -99,12 +99,6 @@ export type { Testkit } from './toolkit/public/testkit.ts';
 export type * from './toolkit/public/topics.ts';
 export type * from './toolkit/public/transactions.ts';
 
-/** The option types themselves have only definitions, because programs read their `topics`. */
-type WithTopicNames<Options> = Omit<Options, 'topics'> & {
-  /** Topics to create before the start completes, each as a name or a definition. */
-  readonly topics?: readonly (string | BrokerTopic)[];
-};
-
 /** Assigned in a static block of `Cluster`, because that class's constructor is private. */
 let newCluster: (cluster: LocalCluster) => Cluster;
 
@@ -131,10 +125,6 @@ export class Broker extends EmbeddedTestkit implements AsyncDisposable {
     this.#blockedClients = new BlockedClientWatch(node.bootstrapServers);
   }
 
-  static {
-    allowOwnProperties(Broker.prototype);
-  }
-
   /**
    * Starts a cluster of `options.brokers` brokers in this process. Resolves once every broker accepts requests and
    * `options.topics` exist.
@@ -142,7 +132,7 @@ export class Broker extends EmbeddedTestkit implements AsyncDisposable {
    * @throws {OttlaError} The promise rejects if the cluster cannot start. The error's `code` identifies the cause, such
    * as `OTTLA_PORT_IN_USE`, `OTTLA_DIRECTORY_LOCKED` or `OTTLA_INVALID_CONFIG`.
    */
-  static start(options: WithTopicNames<ClusterOptions>): Promise<Cluster>;
+  static start(options: ClusterOptions): Promise<Cluster>;
   /**
    * Starts a single broker in this process. Resolves once the broker accepts requests and `options.topics` exist.
    *
@@ -154,8 +144,8 @@ export class Broker extends EmbeddedTestkit implements AsyncDisposable {
    * await using broker = await Broker.start({ port: 0, ephemeral: true, topics: ['orders'] });
    * ```
    */
-  static start(options?: WithTopicNames<BrokerOptions>): Promise<Broker>;
-  static async start(given: WithTopicNames<BrokerOptions> = {}): Promise<Broker | Cluster> {
+  static start(options?: BrokerOptions): Promise<Broker>;
+  static async start(given: BrokerOptions = {}): Promise<Broker | Cluster> {
     const options = withTopicDefinitions(given);
     checkSource(options);
     return withPlan(options, fixtureOptions.has(given) ? FRONT_ENDS.fixture : FRONT_ENDS.library, async (plan) => {
@@ -249,7 +239,6 @@ export class Cluster extends EmbeddedTestkit implements AsyncDisposable {
 
   static {
     newCluster = (cluster) => new Cluster(cluster);
-    allowOwnProperties(Cluster.prototype);
   }
 
   /**

@@ -61,7 +61,7 @@ export function entriesOf(folder: string): string[] {
   }
 }
 
-/** Returns Ottla's default directory if it holds data. Earlier releases also stored new data in the working directory. */
+/** Returns the directory that already holds data, which is `data` in the working directory or Ottla's default one. */
 export function ownData(): string | undefined {
   return [resolve('data'), OWN_DIRECTORY].find(holdsData);
 }

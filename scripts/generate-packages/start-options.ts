@@ -11,7 +11,7 @@ const TYPES: Readonly<Record<string, string>> = {
   paths: 'readonly string[]',
   texts: 'readonly string[]',
   settings: 'Settings',
-  topics: 'readonly BrokerTopic[]',
+  topics: 'readonly (string | BrokerTopic)[]',
   schemas: 'Readonly<Record<string, NewSchema>>',
   snapshot: 'Snapshot | ExportedSnapshot',
   users: 'readonly BrokerUser[]',

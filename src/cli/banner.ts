@@ -58,7 +58,7 @@ export function banner(
     detached,
   }: BannerOptions,
 ): string {
-  const { brokers, listening, advertised, securityProtocol = 'PLAINTEXT' } = facts;
+  const { brokers, listening, advertised, securityProtocol } = facts;
   const isPlaintext = securityProtocol === 'PLAINTEXT';
   const [command, pid] = [invocation(), detached?.pid ?? process.pid];
   const bootstrapServers = brokers.map((broker) => broker.bootstrapServers).join(',');

@@ -105,7 +105,7 @@ async function noneFound({ kind, selector }: StatusCommand | StopCommand): Promi
   if (unrecorded !== null) {
     const { pid, stopCommand } = unrecorded;
     const advice = stopCommand === null ? 'Stop it as its banner said.' : `Stop it with: ${stopCommand}`;
-    const message = `A detached broker of this directory (process ${pid}) is running, but this command cannot control it. It may be from an earlier release. ${advice}`;
+    const message = `A detached broker of this directory (process ${pid}) is running, but this command cannot control it. ${advice}`;
     return { exitCode: exitCodes.unmanaged, state: 'unmanaged', message, instances: [] };
   }
   const occupant = await occupantOf(selector);
@@ -229,7 +229,7 @@ function describe(instance: Instance, state: State): Described {
     pid,
     version,
     bootstrapServers,
-    securityProtocol: instance.securityProtocol ?? 'PLAINTEXT',
+    securityProtocol: instance.securityProtocol,
     advertised,
     clusterId,
     ephemeral,

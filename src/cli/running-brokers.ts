@@ -39,8 +39,8 @@ export interface InstanceFacts {
   readonly listening: readonly Address[];
   /** The advertised addresses. The list is empty if each client is given the address that it connected to. */
   readonly advertised: readonly string[];
-  /** The protocol of the bootstrap address. It is absent from records that earlier releases wrote. */
-  readonly securityProtocol?: string;
+  /** The protocol of the bootstrap address. */
+  readonly securityProtocol: string;
   /** The certificate of the CA that `--tls` generated, which the same user's client commands trust. */
   readonly caCertificate?: string | null;
   readonly clusterId: string | null;
@@ -49,15 +49,14 @@ export interface InstanceFacts {
   /** Empty for an ephemeral broker. */
   readonly dataDirectories: readonly string[];
   readonly brokers: readonly BrokerFacts[];
-  /** See `optionsDigest`. It is absent from records that earlier releases wrote. */
-  readonly optionsDigest?: string;
+  /** See `optionsDigest`. */
+  readonly optionsDigest: string;
 }
 
 interface Published extends InstanceFacts {
   readonly format: typeof RECORD_FORMAT;
   readonly version: string;
-  /** It is absent from records that earlier releases wrote. */
-  readonly build?: string;
+  readonly build: string;
   readonly workingDirectory: string;
   /** The process's network namespace. The ports in this record are meaningful only inside that namespace. */
   readonly networkNamespace: string | null;
@@ -74,10 +73,7 @@ export class InstanceRecord {
   #published: Published;
 
   constructor(
-    facts: Pick<InstanceFacts, 'listening' | 'dataDirectories' | 'processRoles'> & {
-      readonly securityProtocol: string;
-      readonly optionsDigest: string;
-    },
+    facts: Pick<InstanceFacts, 'listening' | 'dataDirectories' | 'processRoles' | 'securityProtocol' | 'optionsDigest'>,
   ) {
     this.#published = {
       format: RECORD_FORMAT,

@@ -12,7 +12,7 @@ export function isRemovedTopicConfig(name: string): boolean {
   return /^message\.(format\.version|downconversion\.enable|timestamp\.difference\.max\.ms)$/.test(name);
 }
 
-/** The ranges that were wider in earlier releases. */
+/** The ranges that were wider in earlier releases of Kafka. */
 const WIDEST_RANGES: Readonly<Record<string, string>> = {
   'segment.bytes': '[14,...]',
   'segment.index.bytes': '[0,...]',

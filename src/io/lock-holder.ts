@@ -25,21 +25,15 @@ import {
   startTimeOf,
 } from './process-identity.ts';
 
-/**
- * The content of a lock file. The first release of Ottla wrote only `pid`, `startTime` and `nonce`. That release reads
- * `pid` and `startTime`, so the meaning of these two fields must not change.
- */
+/** The content of a lock file. */
 export interface LockHolder {
   readonly pid: number;
   readonly startTime: string | null;
   /** The name of the holder's socket, in the same directory; null if it has none. */
   readonly socket: string | null;
-  /**
-   * Where the holder runs. The first release did not write this field, so it is null in that release's locks. Such a
-   * holder is assumed to run in this PID namespace.
-   */
+  /** Where the holder runs. If the file does not say, the holder is assumed to run in this PID namespace. */
   readonly place: Place | null;
-  /** When the lock was taken, by the holder's clock. It is written only where `startTime` is null, and not by all releases. */
+  /** When the lock was taken, by the holder's clock. It is written only where `startTime` is null. */
   readonly lockedMs?: number | undefined;
   /** The file name of the holder's executable. It is written together with `lockedMs`. */
   readonly program?: string | undefined;

@@ -51,7 +51,7 @@ export interface RecordSearch {
 /** Only the fallback depends on a variable, $TMPDIR, because an IDE's terminal or an SSH session has other values. */
 export function systemPlace(): RecordPlace {
   if (pidNamespace() !== null) return { kind: 'proc' };
-  // Earlier releases publish in $TMPDIR, and a sandbox may allow nothing else.
+  // A sandbox may allow only $TMPDIR.
   if (process.platform !== 'win32') return { kind: 'directory', paths: ['/tmp', tmpdir()] };
   const profile = attempt(() => userInfo().homedir);
   return { kind: 'directory', paths: profile ? [join(profile, 'AppData', 'Local', 'ottla', 'processes')] : [] };
@@ -63,7 +63,7 @@ export function publishRecord(content: unknown, random: Random, place: RecordPla
   const pipe =
     process.platform === 'win32' ? listenForStop(random, () => process.emit('SIGTERM', 'SIGTERM')) : undefined;
   if (pipe === null) return null;
-  const identity = { pid: process.pid, startTime: startTimeOf(process.pid), pidNamespace: pidNamespace(), pipe };
+  const identity = { pid: process.pid, pidNamespace: pidNamespace(), pipe };
   let latest = content;
   const write = (next: unknown): boolean => {
     latest = next;
@@ -224,8 +224,7 @@ function readRecord(path: string): FoundRecord | null {
       const [line = ''] = fs.readFileSync(path, 'utf8').split('\n', 1);
       const { pid, pidNamespace: namespace, pipe, content } = JSON.parse(line) as Record<string, unknown>;
       if (typeof pid !== 'number' || !Number.isInteger(pid) || pid <= 0 || namespace !== pidNamespace()) return null;
-      // The descriptor or the socket proves whose record it is. Only earlier releases compare the recorded start time,
-      // which can differ under emulation or in another time namespace.
+      // The descriptor or the socket proves whose record it is.
       return { pid, startTime: startTimeOf(pid), pipe: pipe as StopPipe | undefined, content };
     } catch {
       // The record is being written, or its process has just ended.

@@ -98,7 +98,7 @@ export interface BrokerOptions {
   /**
    * Topics to create before the start completes.
    */
-  readonly topics?: readonly BrokerTopic[];
+  readonly topics?: readonly (string | BrokerTopic)[];
   /**
    * The path of an `ottla.yaml`. The other options win over it, and maps and lists are merged by name.
    */

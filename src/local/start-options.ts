@@ -25,10 +25,14 @@ const TOPIC_OPTION_TYPES = {
   partitioner: 'string',
 } satisfies Record<keyof BrokerTopic, OptionType>;
 
+export interface DefinedOptions extends BrokerOptions {
+  readonly topics?: readonly BrokerTopic[];
+}
+
 /** Replaces each name in `topics` with a definition. Anything invalid is left for `checkSource`. */
-export function withTopicDefinitions(options: { readonly topics?: unknown }): BrokerOptions {
+export function withTopicDefinitions(options: { readonly topics?: unknown }): DefinedOptions {
   const topics = options?.topics;
-  if (!Array.isArray(topics) || !topics.some((each) => typeof each === 'string')) return options as BrokerOptions;
+  if (!Array.isArray(topics) || !topics.some((each) => typeof each === 'string')) return options as DefinedOptions;
   return { ...options, topics: topics.map((each) => (typeof each === 'string' ? { name: each } : each)) };
 }
 

@@ -39,7 +39,7 @@ export const METADATA_VERSION_MIN = FIRST_LEVEL;
 export const LATEST_METADATA_VERSION = FIRST_LEVEL + metadataVersionNames.length - 1;
 /**
  * The level at which a directory on disk is formatted unless the user names a release: 4.3-IV0. Apache Kafka 4.3 can
- * take over such a directory or join its cluster, and so can an earlier release of Ottla.
+ * take over such a directory or join its cluster.
  */
 export const DEFAULT_METADATA_VERSION = 30;
 

@@ -126,7 +126,7 @@ describe('ListOffsets', () => {
     expect(timeIndexes()).toEqual(indexes);
   });
 
-  test('is exact where an earlier release left time indexes that end at 2^53-1', async () => {
+  test('is exact with stored time indexes that end at 2^53-1', async () => {
     await storeSegments();
     for (const path of partitionFiles('.timeindex')) {
       const entry = readFileSync(path).subarray(0, 12);

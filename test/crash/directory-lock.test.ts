@@ -129,11 +129,4 @@ describe.runIf(process.platform === 'linux')('the directory lock', () => {
       expect(files()).toEqual(before);
     },
   );
-
-  test('has the process id and start time that the first release uses to detect a live holder', async () => {
-    const { pid } = await start([], folder.path);
-    const bootId = readFileSync('/proc/sys/kernel/random/boot_id', 'latin1').trim();
-    const startTicks = readFileSync(`/proc/${pid}/stat`, 'latin1').split(') ')[1]!.split(' ')[19];
-    expect(holderOf(folder.path)).toMatchObject({ pid, startTime: `${bootId} ${startTicks}` });
-  });
 });

@@ -1,4 +1,4 @@
-"""The cursor that marks a test's start. This file imports a private module, so later releases do not run it."""
+"""The cursor that marks a test's start."""
 
 import threading
 import time

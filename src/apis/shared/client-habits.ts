@@ -47,13 +47,12 @@ export interface Habit {
     isKnownToFail: boolean;
   } | null;
   firstWriteMs: number | null;
-  /** A broker of an earlier release does not report it. */
-  lastWriteMs?: number;
+  lastWriteMs: number;
   firstKafkajsJoinMs: number | null;
   /** Up to two groups in which it committed offsets, which is enough to know whether there is only one. */
   readonly groups: string[];
-  /** The same for the offsets that it committed in transactions. A broker of an earlier release does not report them. */
-  readonly transactionGroups?: string[];
+  /** The same for the offsets that it committed in transactions. */
+  readonly transactionGroups: string[];
 }
 
 /** Where a client's batch is. The epoch distinguishes it from a batch that has its offset after a truncation. */

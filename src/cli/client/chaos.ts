@@ -167,11 +167,10 @@ function reportLines(report: ChaosReport): string[] {
     comment(
       `${counted(faultCount, 'fault')} hit.${faults.length < faultCount ? ` These are the last ${faults.length}.` : ''}`,
     ),
-    ...(typeof report.commitIntervalMs === 'number'
+    ...(report.commitIntervalMs !== null
       ? [comment(`The application commits every ${report.commitIntervalMs} ms.`)]
       : []),
-    // A broker of an earlier release reports no experiments.
-    ...(report.experiments ?? []).map((each) => comment(`Experiment ${each.name}, ${each.state}: ${each.description}`)),
+    ...report.experiments.map((each) => comment(`Experiment ${each.name}, ${each.state}: ${each.description}`)),
     ...faults.flatMap(({ number, time, description, call }) => [
       comment(`${number}. After ${((time - startTime) / 1000).toFixed(1)} s: ${description}`),
       call,

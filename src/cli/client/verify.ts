@@ -128,7 +128,7 @@ async function report(context: Context, check: DeliveryCheck): Promise<void> {
 async function hasUnmetExperiments({ http, session }: Context): Promise<boolean> {
   if (session.client.insight === undefined) return false;
   const status = await http('chaosStatus', {}).catch(() => null);
-  return status?.run?.experiments?.some(({ state }) => state !== 'met') === true;
+  return status?.run?.experiments.some(({ state }) => state !== 'met') === true;
 }
 
 type Outcome = DeliveryReport | TestkitError;

@@ -281,7 +281,6 @@ export class Supervisor {
     });
     member.child = child;
     this.#reportChange();
-    // Do not reword this message: programs written against earlier releases search the log for it.
     this.#options.logger.info('a broker is started', { node: nodeId, processId: child.pid });
     this.#forwardOutput(nodeId, child);
 

@@ -9,7 +9,6 @@ import { systemClock, systemTimer } from '../../base/system.ts';
 import { ConfigError } from '../../config/config-key.ts';
 import { onOwnMessage } from '../../io/node-child.ts';
 import { attempt } from '../../io/process-identity.ts';
-import { systemPlace } from '../../io/process-records.ts';
 import { optionsDigest } from '../../local/start/options-digest.ts';
 import type { StartPlan } from '../../local/start/plan.ts';
 import { sourcesOf } from '../../local/start/plan-config.ts';
@@ -120,10 +119,7 @@ async function startChild(folder: LogFolder, { log, port }: { log: number; port:
   const [record, options] = ready.announcement;
   try {
     const logPath = folder.keepLog(port || firstAddress(record.facts.brokers[0]!.bootstrapServers!).port);
-    const save = (): void => folder.saveProcess(child.pid!, record.facts);
-    if (!record.isPublished) save();
-    // Without /proc, an earlier release looks for the record in another place.
-    else if (systemPlace().kind !== 'proc') attempt(save);
+    if (!record.isPublished) folder.saveProcess(child.pid!, record.facts);
     printBanner(record, { ...options, detached: { pid: child.pid!, logPath } });
   } catch (error) {
     // Node.js waits for the child before it exits.

@@ -93,10 +93,10 @@ export async function existingBroker(
 export async function unrecordedBroker(selector: Selector): Promise<Pick<ServingBroker, 'pid' | 'stopCommand'> | null> {
   for (const [port, saved] of savedProcesses()) {
     const { pid, facts } = saved;
-    const isWanted = facts ? attempt(() => isSelected({ ...facts, ...saved }, selector)) : selector.kind === 'default';
+    const isWanted = attempt(() => isSelected({ ...facts, ...saved }, selector));
     const liveness = isWanted ? livenessOf(saved) : 'gone';
     if (liveness === 'gone') continue;
-    const address = facts?.listening?.[0] ?? { host: 'localhost', port };
+    const address = facts.listening?.[0] ?? { host: 'localhost', port };
     if (await responds(address, false, 0))
       return { pid, stopCommand: liveness === 'running' ? killCommand(pid) : null };
   }
@@ -105,8 +105,7 @@ export async function unrecordedBroker(selector: Selector): Promise<Pick<Serving
 
 function isEnding(instance: Instance, waitedMs: number): boolean {
   if (waitedMs >= EXIT_TIMEOUT_MS) return false;
-  // The releases that publish no build keep running without their data.
-  return instance.state === 'stopping' || (instance.build !== undefined && lostData(instance).paths.length > 0);
+  return instance.state === 'stopping' || lostData(instance).paths.length > 0;
 }
 
 async function ownBroker(instance: Instance, port: number): Promise<ExistingBroker> {
@@ -127,24 +126,22 @@ async function unpublishedBroker(
   if (liveness === 'gone') return null;
 
   const { pid, startTime, facts } = saved;
-  const instance = facts && { ...facts, pid, startTime };
-  if (instance && isEnding(instance, waitedMs)) return { pid, state: 'stopping' };
+  const instance = { ...facts, pid, startTime };
+  if (isEnding(instance, waitedMs)) return { pid, state: 'stopping' };
   if (!(await responds(wanted, false))) return null;
-  const stopCommand = liveness === 'running' ? killCommand(pid) : null;
-  if (instance) return servingBroker(instance, stopCommand);
-  return { pid, state: 'serving', notes: ['It runs an earlier release of Ottla.'], stopCommand, optionsDigest: null };
+  return servingBroker(instance, liveness === 'running' ? killCommand(pid) : null);
 }
 
 /** Throws if the broker could not start again with the data that it has left. */
 function servingBroker(instance: Instance, stopCommand: string | null): ServingBroker {
   const notes = [...dataSentences(instance), ...warningsAbout(instance)];
-  const optionsDigest = (instance.build === BUILD && instance.optionsDigest) || null;
+  const optionsDigest = instance.build === BUILD ? instance.optionsDigest : null;
   const broker = { state: 'serving', pid: instance.pid, notes, stopCommand, optionsDigest } as const;
   if (lostData(instance).isFatal) throw unusable(broker, 'still runs, but cannot keep records');
   return { ...broker, notes: [...notes, ...disruptionNotes(instance)] };
 }
 
-function disruptionNotes({ brokers, securityProtocol = 'PLAINTEXT' }: Instance): string[] {
+function disruptionNotes({ brokers, securityProtocol }: Instance): string[] {
   const notes = brokers.flatMap(({ nodeId, disruption }) => (disruption ? [`Broker ${nodeId} is ${disruption}.`] : []));
   const address = brokers.find(({ disruption }) => disruption === undefined)?.bootstrapServers;
   // The command would need a login, which the record does not have.

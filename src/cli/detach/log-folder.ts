@@ -26,8 +26,7 @@ const OTHER_NAMES_MAX = 9;
 
 export interface SavedProcess extends RecordedProcess {
   readonly directory: string;
-  /** It is absent from files that earlier releases wrote. */
-  readonly facts?: Omit<Instance, 'pid' | 'startTime'>;
+  readonly facts: Omit<Instance, 'pid' | 'startTime'>;
 }
 
 /** Returns what the starts in this directory have saved, by their configured ports. The processes may have ended. */
@@ -39,7 +38,7 @@ export function savedProcesses(): Map<number, SavedProcess> {
     const saved = attempt(() => JSON.parse(readTextIfPresent(join(folderPath(), name))!) as SavedProcess);
     // A file from a cloned repository could match every directory with a relative path.
     const isHere = attempt(() => isAbsolute(saved!.directory) && isSamePath(saved!.directory, '.'));
-    if (saved && isHere && Number.isInteger(saved.pid) && saved.pid > 0) found.set(Number(port), saved);
+    if (saved?.facts && isHere && Number.isInteger(saved.pid) && saved.pid > 0) found.set(Number(port), saved);
   }
   return found;
 }
@@ -111,7 +110,7 @@ export class LogFolder {
     }
   }
 
-  /** Lets the next start recognize a broker without an instance record, or with one that its release cannot read. */
+  /** Lets the next start recognize a broker without an instance record. */
   saveProcess(pid: number, facts: InstanceFacts): void {
     const saved = { pid, startTime: startTimeOf(pid), seenMs: systemClock.nowMs(), directory: resolve('.'), facts };
     this.#writing(() => replaceFileWithMode(this.#file('json'), JSON.stringify(saved), OWNER_ONLY));

@@ -3,11 +3,10 @@ import { errorMessage } from '../../base/error-text.ts';
 import { runToCompletion } from '../../base/steps.ts';
 import { decodeTextFile } from '../../base/text-file.ts';
 import { isTooLarge, readLimited } from '../../io/limited-read.ts';
-import type { BrokerOptions, ClusterOptions } from '../../local/broker-options.ts';
 import { invalidOption } from '../../local/checked-options.ts';
 import { readSnapshotFile } from '../../local/snapshot-file.ts';
 import { isCallback, OPTION_ROWS } from '../../local/start/option-table.ts';
-import { checkSource, withTopicDefinitions } from '../../local/start-options.ts';
+import { checkSource, type DefinedOptions, withTopicDefinitions } from '../../local/start-options.ts';
 import { RecordSource } from '../../toolkit/control-api/seeds/seed.ts';
 import {
   assertJson,
@@ -42,7 +41,7 @@ export function readOptionsFile(path: string): Buffer {
 }
 
 /** Throws a StartError. */
-export function parseJsonOptions(bytes: Buffer): BrokerOptions | ClusterOptions {
+export function parseJsonOptions(bytes: Buffer): DefinedOptions & { readonly brokers?: number } {
   const text = decodeTextFile(bytes);
   if (text === null) throw invalidOption('--options is not valid UTF-8. Encode the JSON as UTF-8.');
   const fields = fieldsOf(Buffer.from(text.trim()));

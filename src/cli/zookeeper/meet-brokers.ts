@@ -97,7 +97,14 @@ async function arrange(client: StandInClient, plan: StartPlan, context: MeetingC
     config,
     announce(node: Node) {
       const { nodeId, clusterId } = node;
-      const broker = { nodeId, clusterId, controller: null, peers: [], aloneBecause: aloneBecause ?? RAN_ALONE };
+      const broker = {
+        nodeId,
+        clusterId,
+        controller: null,
+        peers: [],
+        voters: { ids: [], offset: -1 },
+        aloneBecause: aloneBecause ?? RAN_ALONE,
+      };
       warnOfOtherClusters(client, clusterId, logger);
       client.send({ broker: { ...broker, listeners: boundListeners(config, node) } });
       systemTimer.schedule(SEARCH_MS, () => client.hasFoundStandIn || client.close());

@@ -1,14 +1,12 @@
 /** The types of `ottla/global-setup`. The package publishes this module's declarations. */
-import type { BrokerOptions, BrokerTopic } from '../broker-options.ts';
+import type { BrokerOptions } from '../broker-options.ts';
 
 type Unavailable = 'dataDir' | 'ephemeral' | 'authorizer' | 'policies' | 'logger';
 
 /** The options of `Broker.start`, for a broker in memory that has its own process and, by default, a free port. */
-export interface GlobalSetupOptions extends Omit<BrokerOptions, Unavailable | 'topics' | 'project'> {
+export interface GlobalSetupOptions extends Omit<BrokerOptions, Unavailable | 'project'> {
   /** The number of brokers, for a cluster. */
   readonly brokers?: number;
-  /** The topics to create, each as a name or a definition. */
-  readonly topics?: readonly (string | BrokerTopic)[];
   /** The path of an `ottla.yaml`, or `false` to ignore the one that would be found. */
   readonly project?: string | false;
   /** Further variables to set, each to a template such as `{bootstrapServers}` or `{host}:{port}`. */

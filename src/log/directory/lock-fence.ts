@@ -79,7 +79,7 @@ export class LockFence {
     // `rm -r data/*` leaves the lock, and writes to a deleted file that is still open succeed.
     if (this.#isFormatted && lacksMetaProperties(fileSystem, path)) {
       const message =
-        `${path} was deleted or moved, or has lost its ${META_PROPERTIES} (ENOENT), so this broker no longer writes there. ` +
+        `${path} was deleted or moved, or has lost its ${META_PROPERTIES}, so this broker no longer writes there. ` +
         'If you need its records, restore what is missing. Then start the broker again.';
       this.#loss = diskError(message, 'ESTALE');
       return;

@@ -23,10 +23,7 @@ import { TransactionIndex } from './transaction-index.ts';
 /** The largest offset that an index entry can hold, as an int32 relative to the segment's base offset. */
 export const RELATIVE_OFFSET_MAX = 0x7fff_ffff;
 
-/**
- * The value to which earlier releases clamped larger timestamps in the time index. An index that ends with this value
- * may be inexact, so it is rebuilt.
- */
+/** A stored time index that ends with this value may have clamped a larger timestamp to it, so it is rebuilt. */
 const SATURATED_TIMESTAMP = Number.MAX_SAFE_INTEGER;
 
 /**

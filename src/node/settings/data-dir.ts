@@ -27,7 +27,7 @@ export function isDataDirOnePath(given: GivenSettings, sources: NodeConfigSource
 
   // All paths below a folder share their first piece. It alone may be another project's, and two brokers never ran on it.
   const hasRunThere = stored.length === pieces.length && (pieces.length === 1 || (clusterSize ?? 1) === 1);
-  const cause = `an earlier release parsed paths such as ${path} like log.dirs, and stored data in ${stored.join(' and ')}`;
+  const cause = `${path} was once split like log.dirs, and data is stored in ${stored.join(' and ')}`;
   const outcome = hasRunThere
     ? `that data stays in use, and other projects may share it. To move it, run "ottla snapshot export FILE", stop the broker, rename ${stored.at(-1)}, and start with --from FILE`
     : 'that data is kept but not used. To open it, list all its directories in log.dirs';

@@ -1,6 +1,6 @@
 /** Runs an experiment whose fault chaos causes, and kills the service at the moment that chaos chooses. */
-import { SurvivedCrashError } from '../control-api/chaos/cluster-chaos.ts';
 import type { ChaosExperimentName, ChaosReport } from '../public/chaos.ts';
+import { TestkitError } from '../public/errors.ts';
 import type { Outcome, Rounds } from './experiment.ts';
 import { survived } from './subject.ts';
 import type { Trial } from './trial.ts';
@@ -18,16 +18,16 @@ async function follow(trial: Trial, id: string): Promise<Outcome> {
       await trial.crash();
       await backend('finishCrash', { id, number: moment.number }).catch((error: unknown) => {
         // Chaos refuses a crash that closed no connection. The survivor may disconnect before the trial notices it.
-        throw error instanceof SurvivedCrashError ? survived() : error;
+        throw error instanceof TestkitError && error.code === 'OTTLA_CRASH_SURVIVED' ? survived() : error;
       });
     }
     report = await backend('describeChaos', { id });
     trial.measured(report);
-    return report.experiments![0]!.state !== 'pending';
+    return report.experiments[0]!.state !== 'pending';
   });
   // An experiment that is still pending must not inject its fault while its outcome is judged.
-  if (report.experiments![0]!.state === 'pending') report = await backend('stopChaos', { id });
-  const { state, description } = report.experiments![0]!;
+  if (report.experiments[0]!.state === 'pending') report = await backend('stopChaos', { id });
+  const { state, description } = report.experiments[0]!;
   // Chaos does not see a commit that came before the first held write, so a failure must not claim that there was none.
   const outlasted = await trial.cluster.outlastedInterval(id);
   const descriptionIfFailed = outlasted === null ? undefined : `${outlasted}, and the service was then killed.`;

@@ -161,7 +161,7 @@ export class Trial implements Subject {
     this.#startOffsets?.set(partitionName(place), place.offset);
   }
 
-  measured({ commitIntervalMs = null }: ChaosReport): void {
+  measured({ commitIntervalMs }: ChaosReport): void {
     this.#commitIntervalMs = commitIntervalMs;
   }
 

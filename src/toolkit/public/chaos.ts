@@ -106,9 +106,9 @@ export interface ChaosReport {
   /** The latest 1,000 faults that hit, oldest first. */
   readonly faults: readonly ChaosFault[];
   /** The directed experiments. A run has them only with the option `crash` or `experiments`. */
-  readonly experiments?: readonly ChaosExperiment[];
+  readonly experiments: readonly ChaosExperiment[];
   /** The time between the application's commits, or null if no run since the last reset could measure it. */
-  readonly commitIntervalMs?: number | null;
+  readonly commitIntervalMs: number | null;
 }
 
 /** The state of chaos in a cluster. */

@@ -8,26 +8,28 @@ export interface ClientConfigOptions {
   readonly user?: string;
 }
 
+/** A login uses PLAIN if the broker enables no SCRAM. */
+type LoginMechanism = ScramMechanism | 'PLAIN';
 type Sasl<Mechanism> = { mechanism: Mechanism; username: string; password: string };
 
 export type KafkajsConfig = {
   brokers: string[];
   ssl?: { ca: string };
-  sasl?: Sasl<'scram-sha-256'> | Sasl<'scram-sha-512'>;
+  sasl?: Sasl<'plain'> | Sasl<'scram-sha-256'> | Sasl<'scram-sha-512'>;
 };
 
 export type PlatformaticConfig = {
   clientId: string;
   bootstrapBrokers: string[];
   tls?: { ca: string };
-  sasl?: Sasl<ScramMechanism>;
+  sasl?: Sasl<LoginMechanism>;
 };
 
 export type RdkafkaConfig = {
   'bootstrap.servers': string;
   'security.protocol': 'plaintext' | 'ssl' | 'sasl_plaintext' | 'sasl_ssl';
   'ssl.ca.pem'?: string;
-  'sasl.mechanism'?: ScramMechanism;
+  'sasl.mechanism'?: LoginMechanism;
   'sasl.username'?: string;
   'sasl.password'?: string;
 };
@@ -37,7 +39,7 @@ interface Address {
   readonly caCertificate: string | null;
 }
 
-export type Login = Sasl<ScramMechanism> | null;
+export type Login = Sasl<LoginMechanism> | null;
 
 interface StartupLogins {
   readonly users: readonly { readonly username: string; readonly password: string }[];
@@ -62,8 +64,7 @@ export function loginOf(
       `"${user}" is not one of the users from the start or from setUser (${[...logins.keys()].join(', ')}).`,
     );
   }
-  // This is PLAIN if the broker enables no SCRAM. Every client takes it in the same form, so the released types stay.
-  const mechanism = login.mechanism ?? (clientMechanism as ScramMechanism | null);
+  const mechanism = login.mechanism ?? (clientMechanism as LoginMechanism | null);
   return mechanism && { mechanism, username: user, password: login.password };
 }
 
@@ -71,7 +72,7 @@ export function forKafkajs({ bootstrapServers, caCertificate: ca }: Address, log
   return {
     brokers: bootstrapServers.split(','),
     ...(ca !== null && { ssl: { ca } }),
-    ...(login && { sasl: { ...login, mechanism: login.mechanism.toLowerCase() as Lowercase<ScramMechanism> } }),
+    ...(login && { sasl: { ...login, mechanism: login.mechanism.toLowerCase() as Lowercase<LoginMechanism> } }),
   };
 }
 

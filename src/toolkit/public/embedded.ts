@@ -16,21 +16,6 @@ import { Testkit } from './testkit.ts';
 /** The test fixtures use these for the operations that have no public method. */
 export const backends = new WeakMap<Testkit, Backend>();
 
-/**
- * Lets an assignment shadow the prototype's getters, as it would shadow a method. A program may have added a property of the same
- * name to its broker before a release introduced the getter.
- */
-export function allowOwnProperties(prototype: EmbeddedTestkit): void {
-  for (const [name, { get }] of Object.entries(Object.getOwnPropertyDescriptors(prototype))) {
-    if (get === undefined) continue;
-    Object.defineProperty(prototype, name, {
-      set(this: object, value: unknown) {
-        Object.defineProperty(this, name, { value, writable: true, enumerable: true, configurable: true });
-      },
-    });
-  }
-}
-
 /** A broker or cluster in this process, whose certificate and passwords are therefore known. */
 export abstract class EmbeddedTestkit extends Testkit {
   abstract readonly bootstrapServers: string;
@@ -42,10 +27,6 @@ export abstract class EmbeddedTestkit extends Testkit {
     super(backend);
     backends.set(this, backend);
     this.#login = (options) => loginOf(sasl ?? { users: [], clientMechanism: null }, this.#addedUsers, options);
-  }
-
-  static {
-    allowOwnProperties(EmbeddedTestkit.prototype);
   }
 
   /** The host of the first address in `bootstrapServers`. An IPv6 address has no brackets. */

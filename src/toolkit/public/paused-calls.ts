@@ -11,6 +11,7 @@ const LATE_CODES: readonly OttlaErrorCode[] = [
   'OTTLA_UNREACHABLE',
   'OTTLA_REQUEST_FAILED',
   'OTTLA_DELIVERY_VIOLATED',
+  'OTTLA_CRASH_SURVIVED',
 ];
 
 /** Returns a backend whose errors say if this process, and so the application under test, was paused during the call. */

@@ -60,8 +60,7 @@ export abstract class Testkit extends PlainMethods {
     const input = { ...range, topic, stepMs: COPY_STEP_MS };
     let step = await this.#call('copyRecords', input, checkedSignal(signal));
     while (step.cursor !== null) step = await this.#call('copyRecords', { ...input, cursor: step.cursor }, signal);
-    // An older broker sends no notes.
-    const { copied, scanned, failures, notes = [] } = step;
+    const { copied, scanned, failures, notes } = step;
     return { copied, scanned, failures, ...(notes.length > 0 && { notes }) };
   }
 

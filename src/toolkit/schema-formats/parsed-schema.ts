@@ -108,7 +108,7 @@ export interface DecodeOptions {
 export interface ParsedSchema {
   readonly type: SchemaType;
   text(form: TextForm): string;
-  /** The text that earlier builds stored for the same source. Throws a SchemaError. */
+  /** The text that version 1 of `_schemas` holds for the same source. Throws a SchemaError. */
   formerText?(normalizes: boolean): string;
   /** Avro's canonical text with sorted properties and aliases. */
   sortedText?(): string;

@@ -233,7 +233,7 @@ describe.skipIf(toolchain.kind === 'missing')(suiteTitle("the console's overview
     await expectTexts(page.locator('.first-record')).toEqual([]);
     await itemsOf(page, 'Groups').getByRole('link').click();
     await expectTexts(page.locator('h1')).toEqual([group]);
-    await page.evaluate("location.hash = '#/?filter=ord'");
+    await page.evaluate("location.hash = '#/topics?filter=ord'");
     await expectTexts(rowsOf(page, 'Topics').getByRole('link')).toEqual(['orders']);
   });
 });

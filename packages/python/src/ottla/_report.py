@@ -63,14 +63,7 @@ def _describe_activity(broker: Broker, after: str | None) -> str:
 
 
 def _describe_findings(broker: Broker) -> str | None:
-    def explain() -> str:
-        try:
-            return broker.explain(relevant=True).text
-        except OttlaError:
-            # An older broker refuses the option.
-            return broker.explain().text
-
-    return _attempt(explain, _EXPLAIN_TIMEOUT_SECONDS)
+    return _attempt(lambda: broker.explain(relevant=True).text, _EXPLAIN_TIMEOUT_SECONDS)
 
 
 def _attempt(call: Callable[[], str], timeout_seconds: float) -> str | None:

@@ -78,12 +78,7 @@ async function attempt(
   const expired = new AbortController();
   const expiry = timer.schedule(limitMs, () => expired.abort());
   try {
-    const explaining = explain({ ...options, relevant: true }, expired.signal).catch((error: unknown) => {
-      // `ottla wait` may ask an older broker, which refuses the option.
-      if (!(error instanceof TestkitError) || error.code !== 'OTTLA_INVALID_ARGUMENT') throw error;
-      return explain(options, expired.signal);
-    });
-    const explanation = await unlessAborted(explaining, expired.signal);
+    const explanation = await unlessAborted(explain({ ...options, relevant: true }, expired.signal), expired.signal);
     const findings = relevantFindings(explanation?.findings ?? []);
     return { ...explanation, findings, ...(!namesShortcuts && { emptyAutoCreatedTopics: [] }) };
   } catch {

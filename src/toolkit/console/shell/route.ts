@@ -43,10 +43,7 @@ export function wholeNumberIn(text: string | null | undefined): number | undefin
 
 function parse(hash: string): Route {
   const [, path = '', search = ''] = /^#?\/?([^?]*)\??(.*)$/s.exec(hash) ?? [];
-  const query = new URLSearchParams(search);
-  if (path !== '') return { segments: path.split('/').map(decoded), query };
-  // Earlier releases listed the topics at the root, so their links may have that list's parameters.
-  return { segments: query.has('filter') || query.has('internal') ? ['topics'] : [], query };
+  return { segments: path === '' ? [] : path.split('/').map(decoded), query: new URLSearchParams(search) };
 }
 
 function decoded(segment: string): string {

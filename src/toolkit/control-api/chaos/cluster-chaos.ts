@@ -91,7 +91,7 @@ function earlierIntervalMs(runs: readonly ChaosReport[], { settings }: ChaosRun)
   if (last === undefined) return null;
   const differs = (key: 'clientId' | 'group' | 'topic'): boolean =>
     last[key] !== null && settings[key] !== null && last[key] !== settings[key];
-  return differs('clientId') || differs('group') || differs('topic') ? null : (last.commitIntervalMs ?? null);
+  return differs('clientId') || differs('group') || differs('topic') ? null : last.commitIntervalMs;
 }
 
 export async function startChaos(
@@ -283,15 +283,12 @@ async function hasSurvived(session: Session, crash: Input<'finishCrash'>): Promi
   }
 }
 
-/** Releases report this with a general code, so `ottla check` recognises it by its class. */
-export class SurvivedCrashError extends TestkitError {}
-
 export async function finishCrash(session: Session, { id, number }: Input<'finishCrash'>): Promise<null> {
   const { cluster } = session;
   if (await hasSurvived(session, { id, number })) {
     await callDirector(cluster, director.refuteCrash, { id });
-    throw new SurvivedCrashError(
-      'OTTLA_REQUEST_FAILED',
+    throw new TestkitError(
+      'OTTLA_CRASH_SURVIVED',
       `Chaos has stopped, because the application survived crash ${number}: its connections stayed open. ` +
         'If a wrapper such as "sh -c" or "npm start" runs it, kill the whole process group.',
     );

@@ -83,10 +83,9 @@ class GroupsAtReset {
 
 /**
  * Forgets the broker's events and its notes for `advice` and `explain`, except those of the given members and of current
- * fetches. Cursors stay valid. Returns the groups that had members at the previous reset. A broker of an earlier release
- * sends and returns null.
+ * fetches. Cursors stay valid. Returns the groups that had members at the previous reset.
  */
-export const clearEvidence: NodeOperation<readonly LiveMember[] | null, readonly string[] | null> = {
+export const clearEvidence: NodeOperation<readonly LiveMember[], readonly string[]> = {
   name: 'events.clear',
   worksWhileDown: true,
   run(node, members) {
@@ -96,14 +95,14 @@ export const clearEvidence: NodeOperation<readonly LiveMember[] | null, readonly
       const found = node.partitions.find(node.image().topicsById.get(topicId)?.name ?? '', partition);
       return typeof found === 'string' ? Number.POSITIVE_INFINITY : found.resetOffset;
     });
-    node.lasting(GroupNotes).reset(members ?? []);
+    node.lasting(GroupNotes).reset(members);
     node.lasting(RaceNotes).clear();
     node.lasting(DelayNotes).clear();
     node.lasting(AutoCreatedTopics).idsByName.clear();
 
     const groups = node.lasting(GroupsAtReset);
     const previous = groups.ids;
-    groups.ids = [...new Set(members?.map(({ groupId }) => groupId))];
+    groups.ids = [...new Set(members.map(({ groupId }) => groupId))];
     return previous;
   },
 };

@@ -32,9 +32,8 @@ interface BrokerNotes {
   readonly claims: readonly Claim[];
   readonly members: readonly MemberNote[];
   readonly shareStarts: readonly ShareStart[];
-  /** A broker of an earlier release reports neither of these. */
-  readonly logins?: readonly Login[];
-  readonly newTransactionalIdMs?: number;
+  readonly logins: readonly Login[];
+  readonly newTransactionalIdMs: number;
 }
 
 /** The members and `claimsByGroup` are by group, and the other maps by partition name. */
@@ -52,9 +51,9 @@ export interface Evidence {
   readonly rebalanceSteps?: ReadonlyMap<string, AssignedMember['rebalanceStep']>;
   /** A finding may use the numbers of these events, but never their text. */
   readonly history: readonly KafkaEvent[];
-  readonly logins?: readonly Login[];
+  readonly logins: readonly Login[];
   /** When a producer last initialized a transactional ID that was not in use before. */
-  readonly newTransactionalIdMs?: number;
+  readonly newTransactionalIdMs: number;
   readonly fullDisks?: readonly FullDisk[];
   readonly pauses?: readonly Pause[];
 }
@@ -146,8 +145,8 @@ export async function gatherEvidence(owner: Session): Promise<Evidence> {
     members: groupedBy(notes, ({ group }) => group),
     rebalanceSteps: new Map(assigned.map(({ memberId, rebalanceStep }) => [memberId, rebalanceStep])),
     history: withoutPauseEffects(history, notes, pauses),
-    logins: brokers.flatMap(({ logins = [] }) => logins),
-    newTransactionalIdMs: highest(brokers, ({ newTransactionalIdMs = 0 }) => newTransactionalIdMs),
+    logins: brokers.flatMap(({ logins }) => logins),
+    newTransactionalIdMs: highest(brokers, ({ newTransactionalIdMs }) => newTransactionalIdMs),
     fullDisks: conditions.flatMap((each) => each?.fullDisks ?? []),
     pauses,
   };

@@ -43,7 +43,7 @@ export async function withoutLaterSuccess(inquiry: Inquiry, events: readonly Kaf
   const hasWritten = ({ kind, clientId = '', topic, time, details }: KafkaEvent): boolean =>
     (kind === 'address-unreachable' || details['api'] === 'Metadata') &&
     (writesByClient.get(clientId) ?? []).some(
-      (each) => (topic ?? each.topic) === each.topic && (each.lastWriteMs ?? 0) > time,
+      (each) => (topic ?? each.topic) === each.topic && each.lastWriteMs > time,
     );
 
   return events.filter((event) => {
@@ -63,7 +63,7 @@ function isAvailable({ owner, evidence }: Inquiry, event: KafkaEvent, writes: re
     return [...evidence.claims.values()].flat().some(({ committedMs }) => committedMs > time);
   return (
     topic === STATE_TOPIC &&
-    writes.some(({ wroteInTransaction, lastWriteMs = 0 }) => wroteInTransaction && lastWriteMs > time)
+    writes.some(({ wroteInTransaction, lastWriteMs }) => wroteInTransaction && lastWriteMs > time)
   );
 }
 

@@ -75,7 +75,7 @@ export async function producerFailures(inquiry: Inquiry): Promise<ProducerFailur
     );
     // The producer that took over a transactional ID often has the same client ID, so its writes alone prove nothing.
     const mayShareId = event.setting === 'transactional.id' && newTransactionalIdMs <= event.time;
-    const hasWritten = !mayShareId && writes.some(({ lastWriteMs = 0 }) => lastWriteMs > event.time);
+    const hasWritten = !mayShareId && writes.some(({ lastWriteMs }) => lastWriteMs > event.time);
     const hasRecovered = hasWritten || ofClient.some((write) => correctsName(write, event));
     const ageMs = Math.max(0, nowMs - event.time);
     const deletedMs = isFailedLookup(event) ? deletionMs(inquiry, event.topic!) : undefined;

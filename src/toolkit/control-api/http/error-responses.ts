@@ -22,6 +22,7 @@ function statusOf(error: TestkitError): number {
     case 'OTTLA_ALREADY_EXISTS':
     case 'OTTLA_FAULT_NOT_HIT':
     case 'OTTLA_DELIVERY_VIOLATED':
+    case 'OTTLA_CRASH_SURVIVED':
       return 409;
     case 'OTTLA_NOT_RUNNING':
       return 503;

@@ -1358,6 +1358,8 @@ export const TYPES = {
       'startTime',
       'faultCount',
       'faults',
+      'experiments',
+      'commitIntervalMs',
     ],
   },
   ChaosStatus: {

@@ -44,7 +44,7 @@ export async function flowClients(
   const membersByService = groupedBy(members, ({ service }) => service);
   const habitsById = groupedBy(habits, ({ clientId }) => clientId);
   const groupsOf = ({ clientId, wroteInTransaction }: Habit): string[] => {
-    const committed = new Set(habitsById.get(clientId)!.flatMap((habit) => habit.transactionGroups ?? []));
+    const committed = new Set(habitsById.get(clientId)!.flatMap((habit) => habit.transactionGroups));
     if (DEFAULT_CLIENT_ID.test(clientId)) return wroteInTransaction && committed.size === 1 ? [...committed] : [];
     return [...new Set([...committed, ...(membersByService.get(serviceOf(clientId)) ?? []).map(({ id }) => id)])];
   };
@@ -76,7 +76,7 @@ export async function flowClients(
       clientId,
       library,
       topics: namesOf(all),
-      activeTopics: namesOf(all.filter(({ habit: { lastWriteMs = 0 } }) => evidence.nowMs - lastWriteMs < ACTIVE_MS)),
+      activeTopics: namesOf(all.filter((write) => evidence.nowMs - write.habit.lastWriteMs < ACTIVE_MS)),
       connected: connected.has(clientId),
       groups: groupsOf(habit)
         .filter((id) => groupIds.has(id))

@@ -90,7 +90,7 @@ export async function resetCluster(session: Session, input: Input<'reset'>): Pro
 
       const participants = (await cluster.callAll(listParticipants, null)).flat();
       const members = participants.flatMap(({ participant }) => ('groupId' in participant ? participant : []));
-      const emptiedGroups = new Set((await callReachable(links, clearEvidence, members)).flatMap((ids) => ids ?? []));
+      const emptiedGroups = new Set((await callReachable(links, clearEvidence, members)).flat());
       for (const { groupId } of members) emptiedGroups.delete(groupId);
       report(cluster.home, session, id, [...emptiedGroups].sort());
     }),

@@ -10,7 +10,7 @@ export interface StoredSnapshot<Bytes = Buffer> {
   readonly topics: readonly StoredTopic<Bytes>[];
   /** The groups that have committed offsets. */
   readonly groups: readonly StoredGroup[];
-  /** The share groups that have state. The field is omitted if there are none, so that earlier releases can import it. */
+  /** The share groups that have state. An export may omit the field if there are none. */
   readonly shareGroups?: readonly StoredShareGroup[] | undefined;
   /** The dynamic configs of brokers, groups and client metrics. Listener, TLS and SASL settings are left out. */
   readonly configs: readonly StoredConfigs[];

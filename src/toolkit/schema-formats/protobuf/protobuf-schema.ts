@@ -82,7 +82,7 @@ class ProtobufSchema implements ParsedSchema {
     );
   }
 
-  /** Earlier builds kept a descriptor's custom options, and printed the syntax of proto2. */
+  /** Version 1 of `_schemas` has a descriptor's custom options, and the syntax line of proto2. */
   formerText(normalizes: boolean): string {
     const node = this.#descriptor === undefined ? null : this.#fromDescriptor(this.#descriptor, () => true);
     const file = node === null ? this.#file : this.#link(parseProto(printProto(node)));

@@ -87,12 +87,12 @@ export function findEqual(
   );
 }
 
-/** Whether an earlier build may have stored this text for a source that is now printed differently. */
+/** Whether version 1 of `_schemas` may hold this text for a source that version 2 prints differently. */
 export function resemblesFormerText({ type, schema }: SchemaContent): boolean {
   return type === 'PROTOBUF' ? /"proto2"|\(/.test(schema) : type === 'AVRO' && /"(float|double)"/.test(schema);
 }
 
-/** A version that an earlier build stored is still found by the source that registered it. */
+/** A version that is stored without `textRevision` is still found by the source that registered it. */
 function findFormer(
   { parsed, normalizes, asSent, content }: Candidate,
   versions: readonly SchemaVersion[],

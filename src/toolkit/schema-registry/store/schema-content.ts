@@ -24,7 +24,7 @@ export interface SchemaVersion {
   readonly guid: string;
   /** The version is soft-deleted. */
   readonly deleted: boolean;
-  /** Set on a new version whose text could be mistaken for that of an earlier build. */
+  /** Set on a new version whose text could be mistaken for a text in version 1 of `_schemas`. */
   readonly textRevision?: number | undefined;
   readonly content: SchemaContent;
 }

@@ -313,7 +313,10 @@ describe('experiments', () => {
     const client = clientOf(kafka);
     const chaos = await kafka.chaos({ kinds: ['crash'], crash() {} });
     await client.commit(await client.join(), 5);
-    await expect(chaos.stop({ afterFaults: 1 })).rejects.toThrow('survived crash 1');
+    await expect(chaos.stop({ afterFaults: 1 })).rejects.toMatchObject({
+      code: 'OTTLA_CRASH_SURVIVED',
+      message: expect.stringContaining('survived crash 1'),
+    });
     expect(await chaos.report()).toMatchObject({
       faults: [{ kind: 'disconnect' }],
       experiments: [{ state: 'missed' }],

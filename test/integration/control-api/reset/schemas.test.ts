@@ -105,7 +105,7 @@ it("creates the registry's topic only for schemas that it has to restore", async
   expect(await subjects(kafka)).toEqual(['a 1 1']);
 });
 
-it('restores the subjects of a snapshot that an earlier release exported, which has none', async () => {
+it('restores the subjects of an exported snapshot that has no field for them', async () => {
   const from = JSON.parse(readFileSync(new URL('../../../release/e388e52/snapshot.json', import.meta.url), 'utf8'));
   const kafka = await start(1, { from });
   await kafka.registerSchema('a', A);

@@ -28,14 +28,6 @@ const karapace = (host, isEligible, versions = { version: 2, karapace_version: '
   scheme: 'http',
   master_eligibility: isEligible,
 });
-const released = (host, isEligible, leader = false) => ({
-  version: 1,
-  host,
-  port: 8081,
-  master_eligibility: isEligible,
-  scheme: 'http',
-  leader,
-});
 const candidate = (host, isEligible) => ({ host, port: 8081, isEligible });
 
 /** Confluent's registry throws on any other field before 6.0.3, and in 6.1.0 and 6.1.1. */
@@ -130,7 +122,6 @@ it.each([
   ['an old Confluent registry', confluent('other', true), readByConfluent],
   ['a new Confluent registry', confluent('other', true, { leader: true }), readByConfluent],
   ['Karapace', karapace('other', true), readByKarapace],
-  ['a released Ottla', released('other', true), readByConfluent],
 ])('names %s as the writer in a form that every registry reads', async (_, identity, read) => {
   const { term, assignment } = await underOttla(candidate('ottla', false), identity);
   expect(read(assignment)).toBe('other');
@@ -198,13 +189,13 @@ it("does not join with another member's URL, which would stop the election in ev
   expect((await broker.group(group)).members).toHaveLength(1);
 });
 
-it('shares a URL with a released Ottla, and becomes the writer if that names it', async () => {
+it('shares a URL with another Ottla, and becomes the writer if that names it', async () => {
   const group = fresh('sr');
   const assign = (members) => {
     const { id, identity } = members.find((each) => each.identity.master_eligibility === true) ?? {};
     return { version: 1, error: 0, master: id, master_identity: identity };
   };
-  const peer = await newPeer(group, released('localhost', false), { clientId: 'ottla-schemas', assign });
+  const peer = await newPeer(group, confluent('localhost', false), { clientId: 'ottla-schemas', assign });
   await peer.join();
   const term = new Election(await newClient(), group, candidate('localhost', true)).keepUp();
   await rebalanceOf(group);

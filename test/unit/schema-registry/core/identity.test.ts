@@ -5,7 +5,7 @@ import { avro, schemaKey, TestRegistry } from './test-registry.ts';
 
 const PROTOBUF = { schemaType: 'PROTOBUF' };
 
-it('finds each schema that release 95cfd12 stored by the text that registered it', () => {
+it('finds each schema in version 1 of _schemas by the text that registered it', () => {
   const { records, registered } = JSON.parse(readFileSync(new URL('written-by-95cfd12.json', import.meta.url), 'utf8'));
   const registry = new TestRegistry();
   for (const [key, value] of records) registry.append(key, value);

@@ -825,7 +825,7 @@ class ChaosReport:
     """The number of faults that hit."""
     faults: list[ChaosFault]
     """The latest 1,000 faults that hit, oldest first."""
-    experiments: list[ChaosExperiment] | None = dataclasses.field(default=None, kw_only=True)
+    experiments: list[ChaosExperiment] = dataclasses.field(default_factory=list, kw_only=True)
     """The directed experiments. A run has them only with the option `crash` or `experiments`."""
     commit_interval_ms: int | None = dataclasses.field(default=None, kw_only=True)
     """The time between the application's commits, or None if no run since the last reset could measure it."""
