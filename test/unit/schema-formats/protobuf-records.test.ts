@@ -72,7 +72,7 @@ describe('Protobuf records', () => {
   it.each([
     ['{"time":"2024-03-01T01:30:00.5+02:00"}', '{"time":"2024-02-29T23:30:00.500Z","extras":[]}'],
     ['{"time":{"seconds":1e15}}', '{"time":{"seconds":"1000000000000000","nanos":0},"extras":[]}'],
-    ['{"extras":[{"@type":"x/y.Z","value":"CAE"},{}]}', '{"extras":[{"@type":"x/y.Z","value":"CAE="},{}]}'],
+    ['{"extras":[{"@type":"x/y.Z","@base64":"CAE"},{}]}', '{"extras":[{"@type":"x/y.Z","@base64":"CAE="},{}]}'],
   ])('convert %s', (json, decoded) => {
     expect(order.decode(encoded(order, json, 'Known')).json).toBe(decoded);
   });

@@ -9,7 +9,7 @@ import { timeSlices } from '../../../base/time-slices.ts';
 import { isInternalTopic } from '../../../base/topic-name.ts';
 import type { RecordData } from '../../public/records.ts';
 import type { DecodedFields, PlainSchemas, RecordSchema } from '../../public/schemas.ts';
-import { type DecodeOptions, SchemaError, ValueError } from '../../schema-formats/parsed-schema.ts';
+import { type DecodeOptions, type ParsedSchema, SchemaError, ValueError } from '../../schema-formats/parsed-schema.ts';
 import { decodeInternalRecord } from './internal-records.ts';
 import { type FoundSchema, RecordSchemas } from './record-schemas.ts';
 import { LookupNeeded, RegisteredMessages } from './registered-messages.ts';
@@ -109,23 +109,13 @@ export class RecordDecoder {
     });
   }
 
-  *#expanded(field: RecordField, payload: Payload, found: FoundSchema): Steps<Decoded> {
-    const { clock } = this.#session;
-    if (this.#messages === undefined || clock.monotonicMs() >= this.#messagesExpiryMs) {
+  /** Throws a LookupNeeded or a ValueError. */
+  #findMessage(subject: string, fullName: string): ParsedSchema | undefined {
+    if (this.#messages === undefined || this.#session.clock.monotonicMs() >= this.#messagesExpiryMs) {
       this.#messages = new RegisteredMessages(this.#session);
       this.#messagesExpiryMs = Number.POSITIVE_INFINITY;
     }
-    const findMessage = this.#messages.finder(found.subject);
-    for (;;) {
-      try {
-        return decoded(field, payload, found, { findMessage });
-      } catch (error) {
-        if (!(error instanceof LookupNeeded)) throw error;
-        this.#startLookup(error.lookUp);
-      }
-      yield;
-      this.#messagesExpiryMs = clock.monotonicMs() + MESSAGES_MEMORY_MS;
-    }
+    return this.#messages.finder(subject)(fullName);
   }
 
   *#decode(
@@ -146,12 +136,22 @@ export class RecordDecoder {
     for (;;) {
       const found = this.#schemas.get(query);
       if (typeof found === 'string') return { error: shortened(found, REASON_LENGTH_MAX) };
-      if (found?.type === 'PROTOBUF') return yield* this.#expanded(field, framed, found);
-      if (found !== undefined) return decoded(field, framed, found, { formatTimes });
-      this.#lookup ??= this.#schemas.lookUp(query).finally(() => {
-        this.#lookup = null;
-      });
+      if (found === undefined) {
+        this.#lookup ??= this.#schemas.lookUp(query).finally(() => {
+          this.#lookup = null;
+        });
+        yield;
+        continue;
+      }
+      try {
+        const findMessage = (fullName: string): ParsedSchema | undefined => this.#findMessage(found.subject, fullName);
+        return decoded(field, framed, found, { formatTimes, findMessage });
+      } catch (error) {
+        if (!(error instanceof LookupNeeded)) throw error;
+        this.#startLookup(error.lookUp);
+      }
       yield;
+      this.#messagesExpiryMs = this.#session.clock.monotonicMs() + MESSAGES_MEMORY_MS;
     }
   }
 }

@@ -54,7 +54,10 @@ export class RegisteredMessages {
   finder(subject: string): MessageFinder {
     return (fullName) => {
       const failed = (reason: string): ValueError =>
-        new ValueError('', `has the type ${quoted(fullName)}, which could not be looked up. ${reason}`);
+        new ValueError(
+          '',
+          `has the type ${quoted(fullName)}, which could not be looked up, so give its bytes in "@base64". ${reason}`,
+        );
       if (this.#index === undefined) {
         throw new LookupNeeded(async () => {
           this.#index = await this.#orReason(this.#list());

@@ -1,6 +1,7 @@
 /** Converts an encoded message to ProtoJSON, with the field names of the .proto file and implicit defaults written out. */
 import { quoted } from '../../../base/phrases.ts';
-import { DECODED_LENGTH_MAX, ValueError } from '../parsed-schema.ts';
+import { DECODED_LENGTH_MAX, SchemaError, ValueError } from '../parsed-schema.ts';
+import { BYTES_MEMBER, bytesInValue } from './any-bytes.ts';
 import type { Catalog } from './catalog.ts';
 import { scalarJson } from './json-scalars.ts';
 import { type Field, type FieldType, isMessage, type MessageType, mapOf } from './linked-file.ts';
@@ -15,18 +16,32 @@ import {
   zeroOf,
 } from './wire-fields.ts';
 
+/** A failed expansion costs an exception, so after this many, the rest of a record's Any fields stay in base64. */
+const FAILED_EXPANSIONS_MAX = 100;
+
 /** Throws a ValueError. */
 export function decodeRecord(catalog: Catalog, type: MessageType, payload: Uint8Array): string {
-  return new Decoder(catalog).decode(type, payload);
+  const decoder = new Decoder(catalog, FAILED_EXPANSIONS_MAX);
+  try {
+    return decoder.decode(type, payload);
+  } catch (error) {
+    if (!(error instanceof ValueError && decoder.hasExpanded)) throw error;
+    // The expansions may have used up the record's limit on length or on values.
+    return new Decoder(catalog, 0).decode(type, payload);
+  }
 }
 
 class Decoder {
+  hasExpanded = false;
   readonly #catalog: Catalog;
   readonly #reader: FieldReader;
   readonly #parts: string[] = [];
+  /** Includes the text of failed expansions, so that the limit also bounds the work. */
   #length = 0;
+  #failuresLeft: number;
 
-  constructor(catalog: Catalog) {
+  constructor(catalog: Catalog, failuresMax: number) {
+    this.#failuresLeft = failuresMax;
     this.#catalog = catalog;
     this.#reader = new FieldReader(catalog);
   }
@@ -82,18 +97,49 @@ class Decoder {
   }
 
   #any(url: string, parts: readonly WireValue[], depth: number): void {
+    if (url === '' && parts.length === 0) {
+      this.#write('{}');
+      return;
+    }
+    const [start, { skippedCount }] = [this.#parts.length, this.#reader];
+    try {
+      if (this.#failuresLeft > 0 && this.#expand(url, parts, depth)) return;
+    } catch (error) {
+      if (!(error instanceof ValueError || error instanceof SchemaError)) throw error;
+      this.#failuresLeft--;
+    }
+    this.#parts.length = start;
+    this.#reader.skippedCount = skippedCount;
+    this.#write(`{"@type":${JSON.stringify(url)},"${BYTES_MEMBER}":`);
+    this.#value('bytes', parts, depth);
+    this.#write('}');
+  }
+
+  /** Writes the JSON form of an Any. Returns false if it has none, or if that form would not encode to the same message. */
+  #expand(url: string, parts: readonly WireValue[], depth: number): boolean {
     const type = this.#catalog.message(url.slice(url.lastIndexOf('/') + 1));
+    if (type === undefined) return false;
+    this.hasExpanded = true;
+
+    const [start, { skippedCount }] = [this.#parts.length, this.#reader];
     const typeMember = `"@type":${JSON.stringify(url)}`;
-    if (url === '' && parts.length === 0) this.#write('{}');
-    else if (type !== undefined && jsonFormOf(type) === null) {
+    if (jsonFormOf(type) === null) {
       checkDepth(depth + 1);
       this.#object(type, this.#reader.read(type, parts), depth + 1, typeMember);
     } else {
-      // The content of an unknown type stays in base64.
-      this.#write(`{${typeMember},"value":`);
-      this.#value(type ?? 'bytes', parts, depth);
+      this.#write(`{${typeMember}`);
+      this.#write(',"value":');
+      this.#value(type, parts, depth);
       this.#write('}');
     }
+    if (this.#catalog.has(type.fullName)) return true;
+
+    // The record was not written with the other subject's schema, which may therefore lack some of its fields.
+    if (this.#reader.skippedCount > skippedCount) return false;
+    const [, member, json, end] = this.#parts.slice(start, start + 4);
+    if (member !== ',"value":' || end !== '}' || !json!.startsWith('"')) return true;
+    const misread = bytesInValue(this.#catalog, type, json!.slice(1, -1));
+    return misread === null || misread.equals((parts[0] ?? zeroOf('bytes')) as Uint8Array);
   }
 
   #field(field: Field, values: readonly WireValue[], depth: number): void {

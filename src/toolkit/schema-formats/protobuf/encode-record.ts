@@ -5,7 +5,8 @@ import { quoted, shortened } from '../../../base/phrases.ts';
 import type { Json, JsonObject } from '../../json/exact-json.ts';
 import { NativeBytes } from '../native-values.ts';
 import { ValueError } from '../parsed-schema.ts';
-import { type Catalog, ExpandingCatalog } from './catalog.ts';
+import { BYTES_MEMBER, bytesInValue } from './any-bytes.ts';
+import type { Catalog } from './catalog.ts';
 import { mismatch, NULL_VALUE, scalarOfJson } from './json-scalars.ts';
 import { wire } from './library.ts';
 import { type Field, isMessage, type MessageType, mapOf, typeNameOf } from './linked-file.ts';
@@ -95,41 +96,54 @@ class Encoder {
       throw new ValueError('.@type', 'must be a type URL such as "type.googleapis.com/shop.Order"');
     const members = new Map(object);
     members.delete('@type');
-    const type = this.#contentType(url, members);
-    let bytes: WireValue;
-    if (type !== undefined && jsonFormOf(type) === null)
-      bytes = new Encoder(this.#catalog).encode(type, members, depth + 1);
-    else {
-      const value = members.get('value');
-      if (value === undefined || members.size > 1) {
-        const search =
-          this.#catalog instanceof ExpandingCatalog
-            ? 'No subject that you may read declares it either'
-            : 'To look for it in the other subjects, use --expand-any or expandAny';
-        const reason =
-          type === undefined
-            ? 'is not in the schema or its imports, so its bytes in base64'
-            : 'has a JSON form of its own, so that form';
-        const problem = `has the type ${quoted(url)}, which ${reason} must be the only other member, "value"`;
-        throw new ValueError('', type === undefined ? `${problem}. ${search}` : problem);
-      }
-      try {
-        bytes =
-          type === undefined ? scalarOfJson('bytes', value) : new Encoder(this.#catalog).encode(type, value, depth + 1);
-      } catch (error) {
-        rethrowAt('.value', error);
-      }
-    }
+    const bytes = this.#content(url, members, depth + 1);
     writeScalars(this.#writer, any.fields.get(1)!, [url]);
     if (!isZero(bytes)) writeScalars(this.#writer, any.fields.get(2)!, [bytes]);
   }
 
-  /** Returns undefined for base64, which a type of another subject also takes unless it has a field named `value`. */
-  #contentType(url: string, members: JsonObject): MessageType | undefined {
+  /** `members` are those of an Any, without "@type". */
+  #content(url: string, members: JsonObject, depth: number): WireValue {
+    const refusal = (problem: string): ValueError => new ValueError('', `has the type ${quoted(url)}, ${problem}`);
+    if (members.has(BYTES_MEMBER)) {
+      if (members.size > 1) throw refusal(`whose bytes are in "${BYTES_MEMBER}", so it cannot have other members`);
+      return bytesOf(members, BYTES_MEMBER);
+    }
+
     const type = this.#catalog.message(url.slice(url.lastIndexOf('/') + 1));
-    if (type === undefined || this.#catalog.has(type.fullName) || members.size > 1 || !members.has('value'))
-      return type;
-    return this.#catalog.fieldNamed(type, 'value') || type.fieldsByJsonName.has('value') ? type : undefined;
+    const hasOnlyValue = members.size === 1 && members.has('value');
+    if (type === undefined) {
+      if (hasOnlyValue && typeof members.get('value') === 'string') return bytesOf(members, 'value');
+      const remedy = `Register the type, or give its bytes in "${BYTES_MEMBER}"`;
+      throw refusal(`which is not in the schema, its imports or another subject that you may read. ${remedy}`);
+    }
+    const hasOwnForm = jsonFormOf(type) !== null;
+    if (hasOwnForm && !hasOnlyValue)
+      throw refusal('which has a JSON form of its own, so that form must be the only other member, "value"');
+    const encode = (): Buffer => {
+      try {
+        return new Encoder(this.#catalog).encode(type, hasOwnForm ? members.get('value')! : members, depth);
+      } catch (error) {
+        rethrowAt(hasOwnForm ? '.value' : '', error);
+      }
+    };
+    if (!hasOnlyValue || this.#catalog.has(type.fullName)) return encode();
+
+    // In a stored seed, "value" may hold the bytes. It is refused only if it has two different meanings.
+    const takesValue = hasOwnForm || this.#catalog.fieldNamed(type, 'value') || type.fieldsByJsonName.has('value');
+    if (!takesValue) return bytesOf(members, 'value');
+    const bytes = bytesInValue(this.#catalog, type, members.get('value'));
+    if (bytes === null) return encode();
+    let asField: Buffer;
+    try {
+      asField = encode();
+    } catch (error) {
+      if (error instanceof ValueError) return bytes;
+      throw error;
+    }
+    if (asField.equals(bytes)) return bytes;
+    const fieldForm = `"${BYTES_MEMBER}": ${JSON.stringify(asField.toString('base64'))}`;
+    const remedy = `For the bytes, rename it to "${BYTES_MEMBER}". For the field, replace it with ${fieldForm}`;
+    throw refusal(`and its "value" can be that type's field or the whole message in base64. ${remedy}`);
   }
 
   #field(field: Field, value: Json, depth: number): void {
@@ -176,6 +190,14 @@ class Encoder {
       const scalar = scalarOfJson(type, value);
       if (writesZero || !isZero(scalar)) writeScalars(this.#writer, field, [scalar]);
     }
+  }
+}
+
+function bytesOf(members: JsonObject, name: string): WireValue {
+  try {
+    return scalarOfJson('bytes', members.get(name)!);
+  } catch (error) {
+    rethrowAt(`.${name}`, error);
   }
 }
 

@@ -49,6 +49,7 @@ class ProtobufSchema implements ParsedSchema {
   readonly #descriptor: string | undefined;
   readonly warning: string | undefined;
   #catalog: Catalog | undefined;
+  #importsAny: boolean | undefined;
 
   constructor({ text, references, isStored, limitsParts = isStored !== true }: SchemaSource) {
     this.#references = references;
@@ -174,7 +175,8 @@ class ProtobufSchema implements ParsedSchema {
   /** An Any may hold a well-known type that the schema does not import. */
   #recordTypes(findMessage?: MessageFinder): Catalog {
     this.#catalog ??= new Catalog([this.#file, ...wellKnownTypes()]);
-    if (findMessage === undefined) return this.#catalog;
+    this.#importsAny ??= new Catalog([this.#file]).has('google.protobuf.Any');
+    if (findMessage === undefined || !this.#importsAny) return this.#catalog;
     return new ExpandingCatalog(this.#catalog, (fullName) => {
       const schema = findMessage(fullName);
       if (schema !== undefined) return ProtobufSchema.#of(schema).#recordTypes();

@@ -70,6 +70,8 @@ export function bufferOf(bytes: Uint8Array): Buffer {
 
 /** Reads the messages of one record. */
 export class FieldReader {
+  /** The number of unknown fields so far. */
+  skippedCount = 0;
   readonly #catalog: Catalog;
   #valueCount = 0;
 
@@ -91,6 +93,7 @@ export class FieldReader {
           field = this.#catalog.fieldNumbered(type, number);
           if (field === undefined) {
             reader.skip(wireType, number, MESSAGE_DEPTH_MAX);
+            this.skippedCount++;
             continue;
           }
           if (field.oneof !== null) {

@@ -27,10 +27,10 @@ async function start(options = {}, host = (advertised) => advertised) {
   return { kafka, warnings, send, consume, listed };
 }
 
-test("kafkajs's subscription to a missing topic gets one warning, and advice only on request", async () => {
+test("kafkajs's subscription to a missing topic gets one warning, and advice", async () => {
   const { kafka, warnings, send, consume, listed } = await start();
   await consume('a');
-  expect(await kafka.advice()).toEqual([]);
+  expect(await listed()).toEqual(['a']);
   expect(JSON.stringify(await kafka.events())).not.toContain('Apache Kafka');
   await consume('b', send);
   expect(warnings).toEqual([expect.stringMatching(/subscribe\(\).*UNKNOWN_TOPIC_OR_PARTITION.*--topic a\)/)]);
