@@ -4,7 +4,7 @@ import { errorMessage } from '../../base/error-text.ts';
 import { quoted } from '../../base/phrases.ts';
 import { printable } from '../../base/printable.ts';
 import { parseSchemaFile, readSchemaFile, SCHEMA_FILE_BYTES_MAX } from '../../local/schema-file.ts';
-import { withNeededFileUrls } from '../../local/schema-folder/imported-files.ts';
+import { withLocalSelfReferences } from '../../local/schema-folder/self-references.ts';
 import { RegistryApi, type RegistrySession } from '../../toolkit/client/schemas/registry-api.ts';
 import { requireSubject } from '../../toolkit/client/schemas/registry-entries.ts';
 import {
@@ -152,7 +152,8 @@ async function schemaOf(context: Context, input: SchemaInput, resolve: ImportRes
   const schema = { subject, ...file, ...given({ references, normalize }) };
   // A reference may bring more names than its own, so those of the flags count as complete.
   if (path === '-' || (references !== undefined && folder === undefined)) return schema;
-  const located = withNeededFileUrls({ ...schema, path, ...given({ folder }) });
+  const onDisk = { ...schema, path, ...given({ folder }) };
+  const located = references === undefined ? withLocalSelfReferences(onDisk) : onDisk;
   return { ...schema, schema: located.schema, references: await referencesOf(context.session, located, resolve) };
 }
 

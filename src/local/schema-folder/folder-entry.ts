@@ -45,6 +45,10 @@ export function isDotAvro({ path }: FileSchema): boolean {
   return /\.avro$/i.test(path);
 }
 
+export function hasTopicName({ path }: FileSchema): boolean {
+  return TOPIC_NAME.test(basename(path));
+}
+
 export function subjectOf(path: string, folder: string): string {
   return TOPIC_NAME.exec(basename(path))?.[1] ?? slashed(relative(folder, path)).replace(/^(\.\.\/)+/, '');
 }

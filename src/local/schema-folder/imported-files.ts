@@ -1,17 +1,11 @@
 /** Finds the files that schemas import or name. */
 import { dirname, resolve } from 'node:path';
 import { isFile } from '../../io/folder-files.ts';
-import {
-  fileUrlPaths,
-  importPaths,
-  linkSchemas,
-  type StartupSchema,
-} from '../../toolkit/control-api/seeds/schema-links.ts';
+import { fileUrlPaths, importPaths, type StartupSchema } from '../../toolkit/control-api/seeds/schema-links.ts';
 import { outlineOf } from '../../toolkit/control-api/seeds/schema-outline.ts';
 import { TestkitError } from '../../toolkit/public/errors.ts';
-import { wouldLoad } from './dry-run.ts';
-import { hasFileUrls, withFileUrls } from './file-urls.ts';
 import { type FileSchema, filesIn, isBuiltIn, isDotAvro, readNeeded } from './folder-entry.ts';
+import { withLocalSelfReferences } from './self-references.ts';
 
 interface ImportSources {
   /** A path that is not found near its file is looked for in these folders, in order. */
@@ -40,8 +34,8 @@ export function withImports(files: readonly FileSchema[], sources: ImportSources
   const givenPaths = new Set(given.map(({ path }) => path && resolve(path)));
 
   const isUsable = (path: string): boolean => isFile(path) && !isExcluded?.(path);
-  const add = (found: FileSchema, followsFileUrls: boolean | undefined): void => {
-    const file = followsFileUrls ? withFileUrls(found) : found;
+  const add = (found: FileSchema): void => {
+    const file = withLocalSelfReferences(found);
     byPath.set(resolve(file.path), file);
     users.push(file);
   };
@@ -49,7 +43,7 @@ export function withImports(files: readonly FileSchema[], sources: ImportSources
   const addFromRootsOrLibrary = ({ name, keys, isPath }: Import): void => {
     const root = isPath ? roots.find((each) => isUsable(resolve(each, name))) : undefined;
     const found = root ? [readNeeded(resolve(root, name), root)] : keys.flatMap((key) => byName.get(key) ?? []);
-    for (const file of found) if (!byPath.has(resolve(file.path))) add(file, true);
+    for (const file of found) if (!byPath.has(resolve(file.path))) add(file);
     if (root) known.add(keys[0]!);
   };
 
@@ -58,7 +52,7 @@ export function withImports(files: readonly FileSchema[], sources: ImportSources
     const isKnown = keys.some((key) => known.has(key));
     const near = isPath && [...importPaths(user, name), ...(isKnown ? [] : fileUrlPaths(user, name))].find(isUsable);
     if (near && user.folder !== undefined) {
-      if (!byPath.has(near)) add(readNeeded(near, user.folder), user.followsFileUrls);
+      if (!byPath.has(near)) add(readNeeded(near, user.folder));
     } else if (!isKnown && !(near && givenPaths.has(near))) addFromRootsOrLibrary(used);
   };
 
@@ -94,14 +88,6 @@ function definers(library: readonly FileSchema[]): Map<string, FileSchema[]> {
     }
   }
   return new Map([...nested, ...own]);
-}
-
-/** Makes the file of a command follow `file:` URLs, if it is invalid without them. */
-export function withNeededFileUrls(file: FileSchema): FileSchema {
-  const own = { folder: dirname(file.path), ...file };
-  if (file.type !== 'JSON' || file.references || !withImports([own]).some(hasFileUrls)) return file;
-  const used = linkSchemas([own, ...readImportable(file, file.folder)], [own]);
-  return wouldLoad(used.map(({ given }) => given)) ? file : withFileUrls(file);
 }
 
 /** Returns the files that `file` may use. Without a folder, an Avro type or an `$id` is looked for beside it. */

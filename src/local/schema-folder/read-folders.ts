@@ -1,31 +1,33 @@
 /**
- * Chooses the files of a start's schema folders, and names their subjects. A folder has two layouts:
- *
- * - The plain one has its .avsc, .proto and .json files. It applies whenever it loads, so that subjects and ids are stable.
- * - The extended one adds .avro files, follows `file:` URLs, and takes the roots and exclusions of Protobuf files from buf.yaml.
+ * Chooses the files of a start's schema folders, and names their subjects. A buf.yaml gives the roots and exclusions of Protobuf files.
  *
  * A broken file is returned with its `problem`, so that one error can list it with those that the registry refuses.
  */
-import { resolve } from 'node:path';
+import { basename, join, resolve } from 'node:path';
 import { errorMessage } from '../../base/error-text.ts';
 import { quoted } from '../../base/phrases.ts';
-import type { SchemaExport } from '../../toolkit/control-api/seeds/load-export.ts';
 import { linkSchemas, type StartupSchema } from '../../toolkit/control-api/seeds/schema-links.ts';
 import { outlineOf } from '../../toolkit/control-api/seeds/schema-outline.ts';
 import { TestkitError } from '../../toolkit/public/errors.ts';
 import type { BrokerOptions } from '../broker-options.ts';
 import { idlAdvice } from '../schema-file.ts';
 import { findBufFile, readBufModules } from './buf-layout.ts';
-import { wouldLoad } from './dry-run.ts';
 import { excluder, exclusionOf, pathIn } from './exclusions.ts';
-import { hasFileUrls, withFileUrls } from './file-urls.ts';
-import { type FileSchema, filesIn, isBuiltIn, isDotAvro, readEntry, skippedFile, subjectOf } from './folder-entry.ts';
+import {
+  type FileSchema,
+  filesIn,
+  hasTopicName,
+  isBuiltIn,
+  readEntry,
+  skippedFile,
+  subjectOf,
+} from './folder-entry.ts';
 import { withImports } from './imported-files.ts';
+import { withLocalSelfReferences } from './self-references.ts';
 
 interface FolderOptions extends Pick<BrokerOptions, 'schemaDirs' | 'schemaImportDirs' | 'schemaExcludes'> {
   /** The schemas that the user named. They replace the folders' subjects of the same name. */
   readonly given: readonly StartupSchema[];
-  readonly exported?: SchemaExport | undefined;
 }
 
 interface Layout {
@@ -42,7 +44,7 @@ export function readSchemaFolders(options: FolderOptions): FileSchema[] {
   const importOnly = new Set(schemaImportDirs.map((folder) => resolve(folder)));
   const layouts = schemaDirs.map((folder) => {
     const paths = filesIn(folder, (path) => isExcluded(path) || importOnly.has(resolve(path)));
-    const layout = layoutOf(folder, paths, options, isExcluded);
+    const layout = layoutOf(folder, paths, isExcluded);
     if (layout.files.some(isLoaded)) return { ...layout, files: withSomeSchema(layout.files) };
     const idl = paths.find((path) => /\.avdl$/i.test(path));
     const rest = `${schemaExcludes.length > 0 || layout.roots ? ' that is not excluded' : ''}.${idl ? ` ${idlAdvice(idl)}` : ''}`;
@@ -74,37 +76,12 @@ function withSomeSchema(files: FileSchema[]): FileSchema[] {
   return hasSchema ? files : files.map((file) => ({ ...file, mayBeData: false }));
 }
 
-function layoutOf(
-  folder: string,
-  paths: string[],
-  options: FolderOptions,
-  isExcluded: (path: string) => boolean,
-): Layout {
-  const files = paths.map((path) => readEntry(path, folder));
-  const found = files.some(({ type }) => type === 'PROTOBUF') ? findBufFile(folder) : undefined;
-  const bufFile = found !== undefined && !isExcluded(found) ? found : undefined;
-  const isExtra = (file: FileSchema): boolean => isDotAvro(file) && isLoaded(file);
-  if (bufFile === undefined && !files.some(isExtra) && !files.some(hasFileUrls)) return { files };
-  if (!loadsPlainly(folder, options)) {
-    const extended = files.map(withFileUrls);
-    return bufFile === undefined ? { files: extended } : bufLayout(bufFile, folder, extended);
-  }
-  const reason = 'the folder loads without its .avro files; name them .avsc to load them';
-  return { files: files.map((file) => (isExtra(file) ? skippedFile(file.path, reason) : file)) };
-}
-
-/** This ignores the exclusions and the other folders, so that following an error's advice does not change the layout. */
-function loadsPlainly(folder: string, { given, exported }: FolderOptions): boolean {
-  try {
-    const files = filesIn(folder)
-      .map((path) => readEntry(path, folder))
-      .filter((file) => isLoaded(file) && !isDotAvro(file));
-    return files.length > 0 && wouldLoad([...named(withImports(withSomeSchema(files)), given), ...given], exported);
-  } catch (error) {
-    // An excluded subfolder may be unreadable or too large.
-    if (error instanceof TestkitError) return false;
-    throw error;
-  }
+function layoutOf(folder: string, paths: string[], isExcluded: (path: string) => boolean): Layout {
+  const files = paths.map((path) => withLocalSelfReferences(readEntry(path, folder)));
+  const bufFile = files.some(({ type }) => type === 'PROTOBUF') ? findBufFile(folder) : undefined;
+  // An exclusion reaches only into the folder, but must also be able to turn off a file above it.
+  if (bufFile === undefined || isExcluded(join(folder, basename(bufFile)))) return { files };
+  return bufLayout(bufFile, folder, files);
 }
 
 function bufLayout(bufFile: string, folder: string, files: FileSchema[]): Layout {
@@ -116,7 +93,11 @@ function bufLayout(bufFile: string, folder: string, files: FileSchema[]): Layout
     const placed = files.map((file) => {
       if (file.type !== 'PROTOBUF') return file;
       const root = moduleOf(file)?.root;
-      if (root === undefined) return skippedFile(file.path, `left out by ${bufFile}`);
+      if (root === undefined) {
+        // A topic's schema may lie beside the modules that it imports.
+        const isBesideModules = modules.every((each) => pathIn(each.root, file.path) === null);
+        return isBesideModules && hasTopicName(file) ? file : skippedFile(file.path, `left out by ${bufFile}`);
+      }
       return pathIn(folder, root) === null ? file : { ...file, folder: root, subject: subjectOf(file.path, root) };
     });
     return { files: placed, roots: modules.map(({ root }) => root) };

@@ -13,7 +13,7 @@ export function readSchemas(options: GivenOptions): StartupContent & { schemas: 
   const given = namedSchemas(options);
   try {
     const hasFolders = options.schemaDirs ?? options.schemaImportDirs;
-    const found = hasFolders ? readSchemaFolders({ ...options, given, exported }) : [];
+    const found = hasFolders ? readSchemaFolders({ ...options, given }) : [];
     return { schemaExport: exported, schemas: [...found, ...given] };
   } catch (error) {
     throw blame(error, 'schemaDir', 'schemaDirs', 'schemaImportDirs');

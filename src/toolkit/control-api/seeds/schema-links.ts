@@ -22,8 +22,6 @@ export interface StartupSchema extends NewSchema {
   readonly problem?: string;
   /** The file may be a record that only resembles a schema, so it is skipped if it is invalid. */
   readonly mayBeData?: boolean;
-  /** This is off unless it is needed, because a `$ref` in an unused definition would add a reference. */
-  readonly followsFileUrls?: boolean;
   /** The glob that would leave the file out. */
   readonly exclusion?: string | undefined;
 }
@@ -126,7 +124,7 @@ export function importPaths({ type, path, folder }: StartupSchema, name: string)
 
 /** Some repositories write a relative `$ref` as `file://sibling.json`. A schema with that `$id` takes precedence. */
 export function fileUrlPaths(user: StartupSchema, name: string): string[] {
-  return user.followsFileUrls && name.startsWith('file:') ? importPaths(user, name.replace(/^file:(\/\/)?/, '')) : [];
+  return name.startsWith('file:') ? importPaths(user, name.replace(/^file:(\/\/)?/, '')) : [];
 }
 
 /** Returns the absolute path, and then ever shorter endings of it. */

@@ -189,12 +189,25 @@ const BUF = 'version: v2\nmodules: [{ path: p, excludes: [p/old] }]';
 it.each([
   [{ 'a.avro': avro('A') }, 'a.avro'],
   [{ 'a.avro': avro('A'), 'b.avsc': avro('B', 'A') }, 'a.avro b.avsc'],
-  [{ 'a.avro': avro('A'), 'b.avsc': avro('B') }, 'b.avsc'],
+  [{ 'a.avro': avro('A'), 'b.avsc': avro('B') }, 'a.avro b.avsc'],
   [{ ...MODULE, 'buf.yaml': BUF }, 'a.proto'],
   [{ ...MODULE, 'buf.work.yaml': 'directories: [p]', 'p/buf.yaml': 'build: { excludes: [old] }' }, 'a.proto'],
-  [{ ...MODULE, 'buf.yaml': BUF, 'p/old/b.proto': proto('message B {}') }, 'p/a.proto p/old/b.proto'],
-])('uses .avro files and buf.yaml only if the folder needs them (%#)', async (files, subjects) => {
+  [{ ...MODULE, 'buf.yaml': BUF, 'p/old/b.proto': proto('message B {}') }, 'a.proto'],
+  [{ 'buf.yaml': BUF, 'p/a.proto': MODULE['p/a.proto'] }, 'a.proto'],
+  [{ 'buf.yaml': BUF, 'p/a.proto': MODULE['p/a.proto'], 'scratch/draft.proto': '{' }, 'a.proto'],
+  [{ ...MODULE, 'buf.yaml': BUF, 't/t-value.proto': proto('message T { A a = 1; }', 'a.proto') }, 'a.proto t-value'],
+  [{ ...MODULE, 'buf.yaml': BUF, 'p/old/t-value.proto': proto('message T {}') }, 'a.proto'],
+])('uses .avro files and buf.yaml, whether or not another file is broken (%#)', async (files, subjects) => {
   expect(await subjectsOf(await start({ schemaDir: folderOf(files) }))).toBe(subjects);
+});
+
+it.each([
+  ['.', 'p/a.proto'],
+  ['p', 'a.proto b.proto'],
+])('ignores a buf.yaml that is excluded, for the folder %s', async (folder, subjects) => {
+  const files = { 'p/a.proto': proto('message A {}'), ...(folder === 'p' && { 'p/b.proto': proto('message B {}') }) };
+  const root = folderOf({ ...files, 'buf.yaml': 'modules: [{ path: p, excludes: [p/b.proto] }]' });
+  expect(await subjectsOf(await start({ schemaDir: join(root, folder), schemaExcludes: ['buf.yaml'] }))).toBe(subjects);
 });
 
 it.each([
@@ -233,12 +246,6 @@ it('follows file URLs, also to the same file, at a start and in a command', asyn
   for (const name of ['a.json', 'b.json'])
     expect(await cli(['schemas', 'register', name, join(schemaDir, name)])).toMatchObject({ exitCode: 0 });
   expect(await kafka.schemas()).toEqual(loaded);
-});
-
-it('adds no reference for a file URL that a folder loads without', async () => {
-  const files = { 'a.json': { definitions: { unused: { $ref: 'file://b.json' } } }, 'b.json': { type: 'string' } };
-  const kafka = await start({ schemaDir: folderOf(files) });
-  expect(await kafka.schema('a.json')).toMatchObject({ id: 1, references: [] });
 });
 
 it.each([[[]], [['sample.json']]])('loads .avro files beside a sample record, excluding %j', async (schemaExcludes) => {
