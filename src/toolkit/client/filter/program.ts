@@ -8,7 +8,6 @@ import { UnsupportedExpression } from './expression-errors.ts';
 import { BINARY_FUNCTIONS, extraSteps, overloadsOf } from './functions.ts';
 import { isInLiteral, missingConversion, OPERATORS } from './operators.ts';
 import type { RecordVariables } from './record-variables.ts';
-import { localTimeDoubt } from './times.ts';
 import { fail, itemOf, keysOf, mapKey, TypeName, typeOf, Uint } from './values.ts';
 
 type Run = (record: RecordVariables) => unknown;
@@ -182,13 +181,8 @@ export class Program {
         return (textField && record[`${textField}Text`]) ?? fail(noOverload(node, name, types));
       }
       this.#meter.charge(extraSteps(name, lengthOf(values[0]), lengthOf(values[1])));
-      const result = implementation(...(values as never[]));
-      if (name === 'timestamp' && types.join() === 'string') record.doubt ??= localTimeDoubt(String(values[0]));
-      return result;
+      return implementation(...(values as never[]));
     };
-    // A doubtful literal is not cached, because each record must report it.
-    const text = name === 'timestamp' && args.length === 1 ? args[0]!.args : null;
-    if (typeof text === 'string' && localTimeDoubt(text) !== undefined) return run;
     let constant: unknown;
     return args.every(({ op }) => op === 'value') ? (record) => (constant ??= run(record)) : run;
   }

@@ -17,6 +17,12 @@ const ZONES_MAX = 100;
 /** RFC 3339, and the variants of it that Java, Python and SQL databases write. */
 const DATE_TIME =
   /^(\d{4}-\d\d-\d\d)(?:[T ](\d\d:\d\d)(?::([0-5]\d|60)(?:[.,](\d+))?)?(?: ?(Z|[+-]\d\d(?::?\d\d)?)(?:\[[\w/+:-]+\])?)?)?$/i;
+/**
+ * Matches a text such as an HTTP date, which `Date.parse` reads the same in every time zone. It ignores a zone in
+ * parentheses or before the first number, and would then use the local one.
+ */
+const NAMES_UTC = /^[^(\d]*\d[^(]*(?<![a-z])(GMT|UTC)(?![a-z])/i;
+const UTC_TEXT_LENGTH_MAX = 100;
 
 export class Timestamp extends Scalar<bigint> {
   readonly type = 'Timestamp';
@@ -78,17 +84,10 @@ export function parseTimestamp(text: string, zone?: string): Timestamp {
     const ms = wallMs - offsetMs(offset, wallMs - offsetMs(offset, wallMs));
     return checkedTimestamp(BigInt(ms) * NANOS.ms + BigInt(fraction.slice(0, 9).padEnd(9, '0')));
   }
-  // Released filters may rely on whatever JavaScript reads at these lengths, such as the dates of HTTP.
-  const ms = zone === undefined && text.length >= 20 && text.length <= 30 ? Date.parse(text) : Number.NaN;
+  const ms = text.length <= UTC_TEXT_LENGTH_MAX && NAMES_UTC.test(text) ? Date.parse(text) : Number.NaN;
   if (!Number.isNaN(ms)) return checkedTimestamp(BigInt(ms) * NANOS.ms);
   if (day !== undefined) fail('a time has no offset, so name its zone, as in timestamp(value.at, "UTC")');
   return fail('timestamp() needs an RFC 3339 text, such as "2026-01-31T12:00:00Z"');
-}
-
-/** Returns a warning if `parseTimestamp`, given no zone, has read this text as local time. */
-export function localTimeDoubt(text: string): string | undefined {
-  if (/Z\b|GMT|UT|[ECMP][SD]T|:[\d.,]+ ?([AP]M ?)?[+-]\d/i.test(text)) return undefined;
-  return 'a time without an offset was read as local time, so name its zone, as in timestamp(value.at, "UTC")';
 }
 
 export function parseDuration(text: string): Duration {

@@ -44,17 +44,6 @@ describe('a time', () => {
     },
   );
 
-  test('without an offset is reported by a filter that does not match', async () => {
-    const local = ['2026-01-31T12:00:00.123456', '01-31-2026 12:00:00 PM'];
-    const zoned = ['2026-01-31T12:00:00.1z', '2026-01-31 12:00-05', 'Sat, 31 Jan 2026 12:00:00 GMT'];
-    await cli(['produce', 'times', ...local, ...zoned]);
-    const warning = async (filter: string) =>
-      (await cli(['consume', 'times', '--until-end', '--filter', filter])).stderr;
-    expect(await warning('timestamp(value) < timestamp(0)')).toMatch(/2 records: .*local time/);
-    expect(await warning('time < timestamp("2020-01-31T12:00:00.000")')).toMatch(/5 records: .*local time/);
-    expect(await warning('time < timestamp("2020-01-31T12:00:00.000", "UTC")')).toBe('');
-  });
-
   test('that the clocks skip is refused by the console', () => {
     expect(parseJump('2026-03-08 02:30')).toBeNull();
     expect(parseJump('2026-03-08 02:30Z')).not.toBeNull();

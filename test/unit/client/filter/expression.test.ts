@@ -91,6 +91,8 @@ describe('an expression', () => {
       '2026-01-31T12:00:00.000+0000',
       '2026-01-31T13:00+01:00[Europe/Oslo]',
       'Sat, 31 Jan 2026 12:00:00 GMT',
+      'Sat Jan 31 12:00:00 UTC 2026',
+      'Sat Jan 31 2026 13:00:00 GMT+0100 (Central European Standard Time)',
     ].map((text) => ['timestamp(value) == time', text]),
   ])('%s is true for %j', (text, value) => {
     expect(evaluate(text, value)).toBe(true);
@@ -111,6 +113,10 @@ describe('an expression', () => {
     ['duration(value) > duration("0")', 'h', expect.stringContaining('"1h30m"')],
     ['timestamp(value) < now', '2026-02-30T12:00:00Z', expect.stringContaining('does not exist')],
     ['timestamp(value) < now', '2026-01-31T12:00:00', expect.stringContaining('name its zone')],
+    ['timestamp(value) < now', '2026-01-31T12:00:00.123456', expect.stringContaining('name its zone')],
+    ['timestamp(value) < now', '01-31-2026 12:00:00 PM', expect.stringContaining('RFC 3339')],
+    ['timestamp(value) < now', 'Jan 31 2026 12:00:00 (UTC)', expect.stringContaining('RFC 3339')],
+    ['timestamp(value) < now', 'UTC Jan 31 2026 12:00:00', expect.stringContaining('RFC 3339')],
     ['timestamp(timestamp) < now', ORDER, expect.stringContaining('divide milliseconds')],
     ['time.getHours(value) == 1', 'Europe/Olso', expect.stringContaining('time zone')],
   ])('%s fails with its reason', (text, value, reason) => {
