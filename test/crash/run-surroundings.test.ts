@@ -28,9 +28,16 @@ test("--print-console prints the console's address, or says that there is none",
   expect(off.stderr).toContain('this broker has no console');
 });
 
-test.runIf(hasScript)("without that flag, a terminal shows the command's output first", async () => {
-  const command = `"${node}" "${ottlaMainPath()}" run --no-project -- echo first`;
-  expect((await run('script', ['-qec', command, '/dev/null'])).stdout).toMatch(/^first\r\n/);
+test.runIf(hasScript).each([
+  ['', /^ottla: console at http:\S+\r\nfirst\r\n/],
+  ['--override ottla.http.enable=false', /^first\r\n/],
+])('without that flag, a terminal gets the address if there is one (%s)', async (flags, expected) => {
+  const command = `"${node}" "${ottlaMainPath()}" run --no-project ${flags} -- echo first`;
+  expect((await run('script', ['-qec', command, '/dev/null'])).stdout).toMatch(expected);
+});
+
+test('without that flag, a pipe does not get the address', async () => {
+  expect((await project()('--', node, '-e', '')).stderr).not.toContain('console at');
 });
 
 /** Like a browser, this opens a spare connection and, with TLS, first rejects the certificate. */

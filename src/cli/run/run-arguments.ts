@@ -24,7 +24,7 @@ export function addRunCommand(program: Command, start: Command, select: (command
     .description('run a command with a temporary broker, and exit with its code')
     .usage('[options] -- <command...>')
     .argument('[command...]', 'it gets the address in KAFKA_BOOTSTRAP_SERVERS and KAFKA_BROKERS')
-    .option('--print-console', "print the address of the broker's web console before the command starts");
+    .option('--print-console', "print the address of the broker's web console, also without a terminal");
   addBrokerOptions(run, start);
   // Flags after the program's name are its own, even if PowerShell or npx has removed the `--`.
   program.hook('preSubcommand', (_, chosen) => {

@@ -1,5 +1,6 @@
 /** Runs `ottla run`. Standard input and standard output belong to the user's command. */
 
+import { isatty } from 'node:tty';
 import { errorMessage, errorStack } from '../../base/error-text.ts';
 import { OttlaError } from '../../base/ottla-error.ts';
 import { printable } from '../../base/printable.ts';
@@ -47,7 +48,8 @@ export async function runWithBroker(command: RunCommand): Promise<never> {
   });
   const { managed, backend, environment, httpUrl } = broker;
   printShortcutMode(managed);
-  if (command.printsConsole) report(httpUrl === null ? NO_CONSOLE : `console at ${httpUrl}`);
+  if (httpUrl !== null && (command.printsConsole || isatty(STDERR))) report(`console at ${httpUrl}`);
+  else if (command.printsConsole) report(NO_CONSOLE);
 
   isRunning = true;
   const running = runInForeground(command.words, environment);
