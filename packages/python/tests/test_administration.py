@@ -62,7 +62,7 @@ def test_an_open_transaction_is_listed_and_aborted(ottla):
     [found] = ottla.transactions()
     assert (found.transactional_id, found.state, found.timeout_ms) == ("billing-1", "Ongoing", 600_000)
     assert found.partitions == [models.TransactionPartition("orders", 0, later.offset - 1)]
-    ottla.abort_transaction("billing-1")
+    ottla.abort_transaction(transactional_id="billing-1")
     assert [record.text() for record in ottla.records("orders", at_least=1)] == ["later"]
     with pytest.raises(confluent_kafka.KafkaException):
         producer.commit_transaction(PATIENCE)

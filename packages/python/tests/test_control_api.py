@@ -149,7 +149,7 @@ def test_the_members_of_a_group(ottla):
         consumer.commit(consumer.poll(PATIENCE), asynchronous=False)
         ottla.wait_for(group="readers", members=1, lag=0)
         [member] = ottla.group("readers").members
-        assert member.assignment == [models.Assignment("orders", [0])]
+        assert member.assignment == [models.MemberAssignment("orders", [0])]
         assert "reader" in [client.client_id for client in ottla.clients()]
 
         cursor = ottla.event_page().cursor

@@ -38,11 +38,6 @@ def test_a_page_has_columns_matches_and_failures(ottla):
     assert ([record.columns for record in tail.records], tail.failures.count) == ([["d"], ["b"]], 1)
 
 
-def test_the_results_of_browsing_need_no_filter_fields():
-    assert models.RecordPage(None, 0, 0, [], [], "end").position == "end"
-    assert models.ExportPage(None, 0, 0, [], "", 7).count == 7
-
-
 def test_matches_are_copied_with_their_keys_and_headers(ottla):
     yesterday = datetime.now() - timedelta(days=1)
     assert ottla.copy_records("orders", to="retries", until=yesterday).copied == 0

@@ -98,9 +98,6 @@ def shape_of_schema(description, schema):
 
 
 def shape_of_type(kind):
-    # A header shares its class with keys and values, but is never decoded.
-    if kind is models.BrowsedHeader:
-        return {"name": {}, "value": {"base64": {}, "size": {}, "truncated": {}}}
     if typing.is_typeddict(kind):
         return {name: {} for name in kind.__annotations__}
     if arguments := typing.get_args(kind):

@@ -83,45 +83,35 @@ export const PARAMETERS: readonly (readonly [RegExp, Partial<Parameter>])[] = [
   [
     /^tailRecords.open$/,
     {
-      type: 'Iterable[models.RecordAddress]',
+      type: 'Iterable[models.BrowsedRecord | models.RecordAddress]',
       value: '[{"partition": each.partition, "offset": each.offset} for each in open]',
       fallback: '()',
     },
   ],
 ];
 
-/** The class in an operation's result. */
-export const RESULT_NAMES: Record<string, string> = {
-  index: 'BrokerInfo',
-  copyRecords: 'CopyResult',
-  browseRecords: 'RecordPage',
-  tailRecords: 'RecordTail',
-  exportRecords: 'ExportPage',
-  readRecord: 'BrowsedRecord',
-  topicStatistics: 'TopicStatistics',
-  groupConfigs: 'GroupConfigEntry',
-  faultChoices: 'FaultChoices',
-  exportSnapshot: 'ExportedSnapshot',
+/** Each name belongs to the shortest enum that has all of its values. */
+export const ALIASES: Record<string, readonly string[]> = {
+  AclOperation: ['READ', 'ALL'],
+  AclPermission: ['DENY'],
+  ChaosIntensity: ['harsh'],
+  ChaosKind: ['crash'],
+  CompatibilityLevel: ['BACKWARD'],
+  Compression: ['gzip'],
+  Partitioner: ['java', 'librdkafka'],
+  PatternType: ['PREFIXED'],
+  ResourceType: ['TOPIC', 'USER'],
+  SchemaType: ['AVRO'],
+  ScramMechanism: ['SCRAM-SHA-256'],
 };
 
-/** Names the Literal that has these values, in addition to the released aliases. */
-export const ALIASES: Record<string, string[]> = { Partitioner: ['java', 'librdkafka'] };
-
-/** `copy_records` follows the cursor itself. */
-export const OMITTED_FIELDS = ['CopyResult.remaining', 'CopyResult.cursor'];
-
-export const ANNOTATIONS: Record<string, string> = { 'BrokerInfo.name': 'str', 'ConfigEntry.source': '_Source' };
-
-/** These classes differ only in the type of `source`, and inherit their fields from the generic `_Setting`. */
-export const SETTING_SOURCES: Record<string, string> = {
-  ConfigEntry: 'Literal["topic", "broker", "cluster", "startup", "default"]',
-  GroupConfigEntry: 'Literal["group", "broker", "cluster", "startup", "default"]',
-};
+const DATA = `    @property
+    def data(self) -> bytes:
+        return b64decode(self.base64)`;
 
 export const MEMBERS: Record<string, string> = {
-  Content: `    @property
-    def data(self) -> bytes:
-        return b64decode(self.base64)`,
+  Content: DATA,
+  ContentBytes: DATA,
   AclDecision: `    def __bool__(self) -> bool:
         """Without this, \`assert broker.check_acl(...)\` would also pass for a denial."""
         return self.allowed`,
@@ -179,13 +169,8 @@ export const METHOD_DOCS: Record<string, string> = {
 
 /** These docstrings say more than the description of the type or the field. */
 export const TYPE_DOCS: Record<string, string> = {
-  Content: 'A key, a value or a header value, or the start of one.',
-  'Content.schema': 'This field and the following ones need `decode=True`, and a header has none of them.',
-  ConfigEntry: 'A setting of a topic or a broker.',
-  GroupConfigEntry: 'A setting of a group.',
   DeliveryReport: 'The numbers of records in a check that found no violation.',
   Event: 'Something that happened in a broker. Assert on `kind`, `setting` and `details`, because messages may change.',
-  'CopyResult.notes': 'Says which records were left out, and whether the default partitioner looks wrong.',
   Acl: 'One ACL, as Kafka stores it. `add_acls` and `remove_acls` accept it as a rule.',
   Snapshot: "Identifies a state that `snapshot` saved in the broker's memory.",
 };

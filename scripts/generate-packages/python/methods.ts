@@ -2,7 +2,6 @@
 import type { Field, Operation } from '../model.ts';
 import { METHOD_DOCS, METHOD_NAMES, PARAMETERS, type Parameter } from './exceptions.ts';
 import { type Models, optional } from './models.ts';
-import { releasedPositions } from './released.ts';
 import { bracketed, docstring, identifier, inPythonTerms } from './syntax.ts';
 
 export function methodName({ name }: Operation): string {
@@ -37,15 +36,12 @@ export function methodSource(operation: Operation, models: Models): string {
     ...parameterOf(field, models),
     ...PARAMETERS.find(([place]) => place.test(`${operation.name}.${field.name}`))?.[1],
   }));
-  const promised = releasedPositions(`Broker.${name}`).flatMap((each) =>
-    parameters.filter(({ name }) => name === each),
-  );
-  const positional = [...new Set([...promised, ...parameters.filter(({ field }) => field.required)])];
+  const positional = parameters.filter(({ field }) => field.required);
   const keywords = parameters.filter((each) => !positional.includes(each));
   const declare = ({ name, type, field, fallback }: Parameter & { field: Field }): string =>
     `${name}: ${field.required ? type : fallback ? `${type} = ${fallback}` : `${optional(type)} = None`}`;
   const signature = ['self', ...positional.map(declare), ...(keywords.length ? ['*'] : []), ...keywords.map(declare)];
-  const result = models.resultOf(operation);
+  const result = operation.output ? models.annotation(operation.output, 'models.') : 'None';
   const args = [...positional, ...keywords].filter(({ doc }) => doc).map(({ name, doc }) => `${name}: ${doc}`);
   const sent = parameters.map(({ field, value }) => `${identifier(field.name)}=${value}`);
   const [start, kind] = operation.output ? ['return ', result] : ['', 'object'];

@@ -21,7 +21,6 @@ class ProduceOptions(TypedDict, total=False):
     value_schema: str | int
     key_message: str
     value_message: str
-    expand_any: bool
     schema_id_in: Literal["prefix", "header", "none"]
     partitioner: Partitioner
 

@@ -31,7 +31,6 @@ class DeliveryApi(BaseApi):
         output_id: RecordIdentity | None = None,
         filter: str | None = None,
         ordered: bool | None = None,
-        expand_any: bool | None = None,
     ) -> models.DeliveryReport:
         """Compares an application's output with its input, and raises OTTLA_DELIVERY_VIOLATED if it is wrong.
 
@@ -44,7 +43,6 @@ class DeliveryApi(BaseApi):
             output_id: Identifies the output records. It defaults to `id`.
             filter: Only the inputs that match this expression must have an output.
             ordered: Whether a change of order within a key is a violation. It defaults to true only with `to`.
-            expand_any: Gives a Protobuf Any its JSON form if any subject declares its type.
         """
         return self._port.call(
             "verifyDelivery",
@@ -57,7 +55,6 @@ class DeliveryApi(BaseApi):
             output_id=output_id,
             filter=filter,
             ordered=ordered,
-            expand_any=expand_any,
         )
 
 

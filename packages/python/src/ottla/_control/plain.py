@@ -17,9 +17,9 @@ __tracebackhide__ = True
 
 
 class PlainApi(BaseApi):
-    def info(self) -> models.BrokerInfo:
+    def info(self) -> models.Index:
         """Identify the broker and the caller."""
-        return self._port.call("index", models.BrokerInfo)
+        return self._port.call("index", models.Index)
 
     def topics(self, *, internal: bool | None = None) -> list[models.TopicSummary]:
         """List the topics.
@@ -89,7 +89,6 @@ class PlainApi(BaseApi):
         filter: str | None = None,
         limit: int | None = None,
         decode: bool | None = None,
-        expand_any: bool | None = None,
         order: Literal["newest", "oldest"] | None = None,
         cursor: str | None = None,
         offset: int | None = None,
@@ -106,8 +105,6 @@ class PlainApi(BaseApi):
             filter: A CEL expression that a record must match, such as value.total > 10 && headers.source == "test".
             limit: The most records to return. Defaults to 50.
             decode: Decodes the keys and values that name a registered schema, and those of internal topics.
-            expand_any: Gives a Protobuf Any its JSON form if any subject declares its type, even one that the
-                schema does not import.
             order: The records that come first. Defaults to newest.
             cursor: Continues after the page that had this cursor.
             offset: Starts with the record at this offset.
@@ -126,7 +123,6 @@ class PlainApi(BaseApi):
             filter=filter,
             limit=limit,
             decode=decode,
-            expand_any=expand_any,
             order=order,
             cursor=cursor,
             offset=offset,
@@ -145,10 +141,9 @@ class PlainApi(BaseApi):
         filter: str | None = None,
         limit: int | None = None,
         decode: bool | None = None,
-        expand_any: bool | None = None,
         columns: Iterable[str] | None = None,
         format_times: bool | None = None,
-        open: Iterable[models.RecordAddress] = (),
+        open: Iterable[models.BrowsedRecord | models.RecordAddress] = (),
     ) -> models.RecordTail:
         """Returns the newest records after a page's `position`, and the outcome of the transactions of `open`.
 
@@ -160,8 +155,6 @@ class PlainApi(BaseApi):
             filter: A CEL expression that a record must match, such as value.total > 10 && headers.source == "test".
             limit: The most records to return. Defaults to 50.
             decode: Decodes the keys and values that name a registered schema, and those of internal topics.
-            expand_any: Gives a Protobuf Any its JSON form if any subject declares its type, even one that the
-                schema does not import.
             columns: CEL expressions, such as value.customer.name, whose results are returned with each record.
             format_times: With decode, shows Avro's dates and times as ISO 8601 text. A filter and a search still
                 see their numbers.
@@ -176,7 +169,6 @@ class PlainApi(BaseApi):
             filter=filter,
             limit=limit,
             decode=decode,
-            expand_any=expand_any,
             columns=names(columns),
             format_times=format_times,
             position=position,
@@ -192,7 +184,6 @@ class PlainApi(BaseApi):
         filter: str | None = None,
         limit: int | None = None,
         decode: bool | None = None,
-        expand_any: bool | None = None,
         order: Literal["newest", "oldest"] | None = None,
         cursor: str | None = None,
         offset: int | None = None,
@@ -208,8 +199,6 @@ class PlainApi(BaseApi):
             filter: A CEL expression that a record must match, such as value.total > 10 && headers.source == "test".
             limit: The most records to return. Defaults to 50.
             decode: Decodes the keys and values that name a registered schema, and those of internal topics.
-            expand_any: Gives a Protobuf Any its JSON form if any subject declares its type, even one that the
-                schema does not import.
             order: The records that come first. Defaults to newest.
             cursor: Continues after the page that had this cursor.
             offset: Starts with the record at this offset.
@@ -227,7 +216,6 @@ class PlainApi(BaseApi):
             filter=filter,
             limit=limit,
             decode=decode,
-            expand_any=expand_any,
             order=order,
             cursor=cursor,
             offset=offset,
@@ -243,7 +231,6 @@ class PlainApi(BaseApi):
         *,
         max_bytes: int | None = None,
         decode: bool | None = None,
-        expand_any: bool | None = None,
         format_times: bool | None = None,
     ) -> models.BrowsedRecord:
         """Read one record.
@@ -252,8 +239,6 @@ class PlainApi(BaseApi):
             topic: The name of the topic.
             max_bytes: The limit on the key, the value and the headers, each.
             decode: Decodes the keys and values that name a registered schema, and those of internal topics.
-            expand_any: Gives a Protobuf Any its JSON form if any subject declares its type, even one that the
-                schema does not import.
             format_times: With decode, shows Avro's dates and times as ISO 8601 text. A filter and a search still
                 see their numbers.
         """
@@ -265,7 +250,6 @@ class PlainApi(BaseApi):
             offset=offset,
             max_bytes=max_bytes,
             decode=decode,
-            expand_any=expand_any,
             format_times=format_times,
         )
 
@@ -422,7 +406,6 @@ class PlainApi(BaseApi):
         topic: str | None = None,
         leaders: bool | None = None,
         filter: str | None = None,
-        expand_any: bool | None = None,
         at_least: int | None = None,
         timeout: Duration | None = None,
     ) -> None:
@@ -438,8 +421,6 @@ class PlainApi(BaseApi):
             topic: Waits until this topic exists.
             leaders: Also waits until every partition of the topic has a live leader.
             filter: A CEL expression that a record must match, such as value.total > 10 && headers.source == "test".
-            expand_any: Gives a Protobuf Any its JSON form if any subject declares its type, even one that the
-                schema does not import.
             at_least: Waits until the topic has this many committed records, or matches of filter.
             timeout: The time limit, by default the broker's `timeout`.
         """
@@ -453,7 +434,6 @@ class PlainApi(BaseApi):
             topic=topic,
             leaders=leaders,
             filter=filter,
-            expand_any=expand_any,
             at_least=at_least,
             timeout_ms=self._timeout_ms(timeout),
         )
@@ -499,13 +479,13 @@ class PlainApi(BaseApi):
         """
         self._port.call("setBrokerConfigs", object, broker=broker, configs=exact_settings(configs))
 
-    def group_configs(self, group: str) -> list[models.GroupConfigEntry]:
+    def group_configs(self, group: str) -> list[models.ConfigEntry]:
         """Returns all settings of a group, which need not exist yet.
 
         Args:
             group: The ID of the group, which need not exist.
         """
-        return self._port.call("groupConfigs", list[models.GroupConfigEntry], group=group)
+        return self._port.call("groupConfigs", list[models.ConfigEntry], group=group)
 
     def set_group_configs(self, group: str, configs: Mapping[str, str | float | bool | None]) -> None:
         """Change a group's settings.
@@ -522,8 +502,8 @@ class PlainApi(BaseApi):
 
     def abort_transaction(
         self,
-        transactional_id: str | None = None,
         *,
+        transactional_id: str | None = None,
         topic: str | None = None,
         partition: int | None = None,
         start_offset: int | None = None,
@@ -707,14 +687,9 @@ class PlainApi(BaseApi):
         """Describe the current or the last run of chaos."""
         return self._port.call("chaosStatus", models.ChaosStatus)
 
-    def advice(self, *, shortcuts: bool | None = None) -> list[models.Advice]:
-        """Lists what is risky in how the clients behave, with the setting to change.
-
-        Args:
-            shortcuts: Whether to also list the calls that fail on Apache Kafka, and succeeded only because of a
-                shortcut.
-        """
-        return self._port.call("advice", list[models.Advice], shortcuts=shortcuts)
+    def advice(self) -> list[models.Advice]:
+        """Lists what is risky in how the clients behave, with the setting to change."""
+        return self._port.call("advice", list[models.Advice])
 
     def explain(self, *, group: str | None = None, relevant: bool | None = None) -> models.Explanation:
         """Explain why consumers get no records.

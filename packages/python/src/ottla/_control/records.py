@@ -1,7 +1,6 @@
 """Writes, reads and copies records."""
 
 from collections.abc import Iterable
-from dataclasses import dataclass
 from typing import Any, Literal
 
 from .. import models
@@ -16,14 +15,6 @@ __tracebackhide__ = True
 _COPY_STEP_MS = 10_000
 
 
-@dataclass(frozen=True)
-class _CopyStep(models.CopyResult):
-    """The counts include those of the earlier steps."""
-
-    remaining: int = 0
-    cursor: str | None = None
-
-
 class RecordsApi(BaseApi):
     def produce(
         self,
@@ -35,7 +26,6 @@ class RecordsApi(BaseApi):
         key_message: str | None = None,
         value_message: str | None = None,
         schema_id_in: Literal["prefix", "header", "none"] | None = None,
-        expand_any: bool | None = None,
         compression: models.Compression | None = None,
         spread: bool | None = None,
         partitioner: models.Partitioner | None = None,
@@ -44,7 +34,6 @@ class RecordsApi(BaseApi):
 
         `key_schema` and `value_schema` encode with the latest version of a subject, or with the schema of an id. The
         Protobuf message defaults to the schema's first. `schema_id_in="header"` names the schema in a header.
-        `expand_any` gives a Protobuf Any its JSON form if any subject declares its type.
 
         Records with neither a key nor a partition go to partition 0, or with `spread` to all partitions round-robin.
         Keys are hashed as by the Java client. `partitioner="librdkafka"` matches confluent-kafka instead.
@@ -61,7 +50,6 @@ class RecordsApi(BaseApi):
             schema_id_in=schema_id_in,
             compression=compression,
             spread=spread,
-            expand_any=expand_any,
             partitioner=partitioner,
         )
 
@@ -81,14 +69,12 @@ class RecordsApi(BaseApi):
         key_message: str | None = None,
         value_message: str | None = None,
         schema_id_in: Literal["none"] | None = None,
-        expand_any: bool | None = None,
     ) -> list[Record]:
         """Reads a topic's committed records from the start, without a group. `at_least` waits for that many.
 
         `filter` is an expression such as `value.total > 10`. `at_least` and `max` then count the matches.
         `decode` fills in `decoded_key` and `decoded_value` where a record names a registered schema.
         With `schema_id_in="none"`, `key_schema` and `value_schema` decode records that have no schema id.
-        `expand_any` gives a Protobuf Any its JSON form if any subject declares its type.
         """
         if at_least:
             refuse_to_block("records(at_least=...)", "ottla.aio.records(...)")
@@ -103,7 +89,6 @@ class RecordsApi(BaseApi):
             max=max,
             isolation=isolation,
             decode=decode,
-            expand_any=expand_any,
             key_schema=key_schema,
             value_schema=value_schema,
             key_message=key_message,
@@ -120,7 +105,6 @@ class RecordsApi(BaseApi):
         to: str,
         filter: str | None = None,
         search: str | None = None,
-        expand_any: bool | None = None,
         partition: int | None = None,
         start_offset: int | None = None,
         end_offset: int | None = None,
@@ -131,7 +115,7 @@ class RecordsApi(BaseApi):
         partitioner: models.Partitioner | None = None,
         keep_timestamps: bool | None = None,
         dry_run: bool | None = None,
-    ) -> models.CopyResult:
+    ) -> models.CopyStep:
         """Copies the committed records that exist now to another topic, with their keys and headers.
 
         `end_offset` and `until` are exclusive. By default, a copy gets the current time, and its key chooses its
@@ -141,12 +125,11 @@ class RecordsApi(BaseApi):
         while True:
             step = self._port.call(
                 "copyRecords",
-                _CopyStep,
+                models.CopyStep,
                 topic=topic,
                 to=to,
                 filter=filter,
                 search=search,
-                expand_any=expand_any,
                 partition=partition,
                 start_offset=start_offset,
                 end_offset=end_offset,
@@ -161,5 +144,5 @@ class RecordsApi(BaseApi):
                 cursor=cursor,
             )
             if step.cursor is None:
-                return models.CopyResult(**{name: getattr(step, name) for name in models.CopyResult.__annotations__})
+                return step
             cursor = step.cursor

@@ -6,7 +6,7 @@ Times are milliseconds since the epoch.
 
 import dataclasses
 from base64 import b64decode
-from typing import Any, Generic, Literal, TypeVar
+from typing import Any, Literal
 
 from ._files import ExportedSnapshot, KerberosFiles, KerberosUser
 
@@ -67,14 +67,13 @@ PatternType = Literal["LITERAL", "PREFIXED"]
 ResourceType = Literal["TOPIC", "GROUP", "CLUSTER", "TRANSACTIONAL_ID", "DELEGATION_TOKEN", "USER"]
 SchemaType = Literal["AVRO", "PROTOBUF", "JSON"]
 ScramMechanism = Literal["SCRAM-SHA-256", "SCRAM-SHA-512"]
-_Source = TypeVar("_Source")
 
 
 @dataclasses.dataclass(frozen=True)
-class BrokerInfo:
+class Index:
     """The response to `GET /api/v1`."""
 
-    name: str
+    name: Literal["Ottla"]
     version: str
     cluster_id: str
     node_id: int
@@ -86,12 +85,12 @@ class BrokerInfo:
     """The security protocol of the listener that served the request, such as SASL_SSL."""
     sasl_mechanisms: list[str]
     """The SASL mechanisms that this listener enables."""
-    openapi: str
-    """The path of the OpenAPI description."""
     cli_program: str | None = dataclasses.field(default=None, kw_only=True)
     """The shell words that start the CLI. Only a client on loopback gets them, and only if the CLI runs the broker."""
     cli_properties_file: str | None = dataclasses.field(default=None, kw_only=True)
     """The path of the client settings that `--user` or `--tls` generated. It is present only with `cli_program`."""
+    openapi: str
+    """The path of the OpenAPI description."""
 
 
 @dataclasses.dataclass(frozen=True)
@@ -122,9 +121,13 @@ class PartitionDetails:
 
 
 @dataclasses.dataclass(frozen=True)
-class TopicDetails(TopicSummary):
+class TopicDetails:
     """A topic with its partitions and settings."""
 
+    name: str
+    internal: bool
+    partition_count: int
+    replicas: int
     id: str
     partitions: list[PartitionDetails]
     configs: dict[str, str]
@@ -154,7 +157,7 @@ class RecordPosition:
 
 
 @dataclasses.dataclass(frozen=True)
-class FailureReason:
+class FilterFailure:
     """One reason why a filter failed, with the number of records."""
 
     reason: str
@@ -166,12 +169,12 @@ class FilterFailures:
     """The records on which a filter could not be evaluated, and which therefore did not match."""
 
     count: int
-    reasons: list[FailureReason]
+    reasons: list[FilterFailure]
     """The first five distinct reasons, the most frequent first."""
 
 
 @dataclasses.dataclass(frozen=True)
-class CopyResult:
+class CopyStep:
     """The result of one step of a copy. The counts include those of the earlier steps."""
 
     copied: int
@@ -180,30 +183,12 @@ class CopyResult:
     """The number of offsets that were passed."""
     failures: FilterFailures
     """The records on which the filter could not be evaluated. They are not copied."""
-    notes: list[str] = dataclasses.field(default_factory=list, kw_only=True)
-    """Says which records were left out, and whether the default partitioner looks wrong."""
-
-
-@dataclasses.dataclass(frozen=True)
-class PageProgress:
-    cursor: str | None
-    """Continues with the next page, or is None after the last. A call has a time limit, so a page with a cursor may be
-    short or empty, as is usual during a search.
-    """
-    scanned: int
-    """The number of offsets that this call has passed."""
+    notes: list[str]
+    """Says which records were left out so far, and whether the default partitioner looks wrong."""
     remaining: int
-    """The number of offsets that are left after the cursor."""
-    unavailable: list[int]
-    """The partitions whose records are missing, because they have no reachable leader."""
-
-
-@dataclasses.dataclass(frozen=True)
-class RecordAddress:
-    """An offset in a partition."""
-
-    partition: int
-    offset: int
+    """The number of offsets that are left."""
+    cursor: str | None
+    """Continues the copy, or is None if the copy is complete."""
 
 
 @dataclasses.dataclass(frozen=True)
@@ -212,28 +197,42 @@ class RecordSchema:
 
     id: int
     type: SchemaType
-    message: str | None = None
+    message: str | None = dataclasses.field(default=None, kw_only=True)
     """The full name of the Protobuf message."""
-    id_in: Literal["header", "none"] | None = None
+    id_in: Literal["header", "none"] | None = dataclasses.field(default=None, kw_only=True)
     """Absent if a prefix names the schema."""
 
 
 @dataclasses.dataclass(frozen=True)
 class Content:
+    """A key or a value, or the start of one, with its decoded form."""
+
+    base64: str
+    size: int
+    """The size of the stored bytes."""
+    truncated: bool
+    schema: RecordSchema | None = dataclasses.field(default=None, kw_only=True)
+    """With `decode`, the schema that a key or a value names."""
+    decoded_json: str | None = dataclasses.field(default=None, kw_only=True)
+    """With `decode`, the decoded form as JSON text, or the start of it."""
+    decoded_truncated: bool | None = dataclasses.field(default=None, kw_only=True)
+    """Present only if `decoded_json` is cut short."""
+    decode_error: str | None = dataclasses.field(default=None, kw_only=True)
+    """With `decode`, the reason why a key or a value that seems to name a schema could not be decoded."""
+
+    @property
+    def data(self) -> bytes:
+        return b64decode(self.base64)
+
+
+@dataclasses.dataclass(frozen=True)
+class ContentBytes:
     """A key, a value or a header value, or the start of one."""
 
     base64: str
     size: int
     """The size of the stored bytes."""
     truncated: bool
-    schema: RecordSchema | None = None
-    """This field and the following ones need `decode=True`, and a header has none of them."""
-    decoded_json: str | None = None
-    """With `decode`, the decoded form as JSON text, or the start of it."""
-    decoded_truncated: bool | None = None
-    """Present only if `decoded_json` is cut short."""
-    decode_error: str | None = None
-    """With `decode`, the reason why a key or a value that seems to name a schema could not be decoded."""
 
     @property
     def data(self) -> bytes:
@@ -245,7 +244,7 @@ class BrowsedHeader:
     """A header of a browsed record."""
 
     name: str
-    value: Content | None
+    value: ContentBytes | None
 
 
 @dataclasses.dataclass(frozen=True)
@@ -260,12 +259,14 @@ class SearchMatch:
 
 
 @dataclasses.dataclass(frozen=True)
-class BrowsedRecord(RecordAddress):
+class BrowsedRecord:
     """A record whose content may be truncated."""
 
+    partition: int
+    offset: int
     timestamp: int
     """Milliseconds since the epoch, or -1."""
-    exact_timestamp: str | None
+    exact_timestamp: str | None = dataclasses.field(default=None, kw_only=True)
     """The digits of a timestamp beyond 2^53. `timestamp` is then rounded."""
     key: Content | None
     value: Content | None
@@ -277,34 +278,54 @@ class BrowsedRecord(RecordAddress):
     """The size of the key, the value and the headers."""
     truncated: bool
     """Whether anything is cut short or omitted. `read_record` returns the rest."""
-    transaction: Literal["aborted", "open"] | None
+    transaction: Literal["aborted", "open"] | None = dataclasses.field(default=None, kw_only=True)
     """Present only if the record's transaction has not committed."""
-    match: SearchMatch | None = None
+    match: SearchMatch | None = dataclasses.field(default=None, kw_only=True)
     """With `search`, the first match in the value, or else in the key, or else in the headers."""
-    columns: list[str | None] | None = None
+    columns: list[str | None] | None = dataclasses.field(default=None, kw_only=True)
     """With `columns`, the start of each result: a string as it is, and anything else as JSON. None if evaluation
     failed.
     """
 
 
 @dataclasses.dataclass(frozen=True)
-class RecordPage(PageProgress):
+class RecordPage:
     """A page of records."""
 
+    cursor: str | None
+    """Continues with the next page, or is None after the last. A call has a time limit, so a page with a cursor may be
+    short or empty, as is usual during a search.
+    """
+    scanned: int
+    """The number of offsets that this call has passed."""
+    remaining: int
+    """The number of offsets that are left after the cursor."""
+    unavailable: list[int]
+    """The partitions whose records are missing, because they have no reachable leader."""
+    failures: FilterFailures | None = dataclasses.field(default=None, kw_only=True)
+    """With `filter`, the records of this call on which it failed."""
     records: list[BrowsedRecord]
     """In the requested order. The records of one partition are always sorted by their offsets."""
     position: str
     """The end of the topic at the time of this call. Pass that of the first page to `tail_records`, or that of the last
     forward page as `cursor`.
     """
-    failures: FilterFailures | None = None
-    """With `filter`, the records of this call on which it failed."""
 
 
 @dataclasses.dataclass(frozen=True)
-class SettledRecord(RecordAddress):
+class RecordAddress:
+    """An offset in a partition."""
+
+    partition: int
+    offset: int
+
+
+@dataclasses.dataclass(frozen=True)
+class SettledRecord:
     """A record whose transaction has ended."""
 
+    partition: int
+    offset: int
     aborted: bool
 
 
@@ -326,26 +347,40 @@ class RecordTail:
     """The log start offset of each partition that was read. Retention or a reset has deleted the records below it."""
     settled: list[SettledRecord]
     """The records of `open` whose transaction has ended."""
-    unavailable: list[int]
-    failures: FilterFailures | None = None
+    failures: FilterFailures | None = dataclasses.field(default=None, kw_only=True)
     """With `filter`, the records of this call on which it failed."""
+    unavailable: list[int]
 
 
 @dataclasses.dataclass(frozen=True)
-class ExportPage(PageProgress):
+class ExportPage:
     """A page of records as JSON Lines."""
 
+    cursor: str | None
+    """Continues with the next page, or is None after the last. A call has a time limit, so a page with a cursor may be
+    short or empty, as is usual during a search.
+    """
+    scanned: int
+    """The number of offsets that this call has passed."""
+    remaining: int
+    """The number of offsets that are left after the cursor."""
+    unavailable: list[int]
+    """The partitions whose records are missing, because they have no reachable leader."""
+    failures: FilterFailures | None = dataclasses.field(default=None, kw_only=True)
+    """With `filter`, the records of this call on which it failed."""
     lines: str
     """Whole records as JSON Lines, in the requested order. Every line ends with a line feed."""
     count: int
-    failures: FilterFailures | None = None
-    """With `filter`, the records of this call on which it failed."""
 
 
 @dataclasses.dataclass(frozen=True)
-class TopicStatistics(TopicSummary):
+class TopicStatistics:
     """A topic with its size and health."""
 
+    name: str
+    internal: bool
+    partition_count: int
+    replicas: int
     id: str
     cleanup_policy: str | None
     """None if the caller lacks the DescribeConfigs permission."""
@@ -364,17 +399,11 @@ class TopicStatistics(TopicSummary):
 
 
 @dataclasses.dataclass(frozen=True)
-class SubjectVersion:
-    """Identifies a version of a subject."""
+class SubjectSummary:
+    """A subject with its latest version."""
 
     subject: str
     version: int
-
-
-@dataclasses.dataclass(frozen=True)
-class SubjectSummary(SubjectVersion):
-    """A subject with its latest version."""
-
     id: int
     type: SchemaType
 
@@ -391,26 +420,47 @@ class SchemaReference:
 
 
 @dataclasses.dataclass(frozen=True)
-class RegisteredSchema(SubjectSummary):
-    """One version of a subject."""
+class SubjectVersion:
+    """Identifies a version of a subject."""
 
-    guid: str | None
-    """None if the registry is too old to have GUIDs."""
-    schema: str
-    """The canonical text."""
-    references: list[SchemaReference]
+    subject: str
+    version: int
 
 
 @dataclasses.dataclass(frozen=True)
-class SchemaDetails(RegisteredSchema):
+class SchemaDetails:
     """A version of a subject, with the subject's other versions and its compatibility level."""
 
+    subject: str
+    version: int
+    id: int
+    guid: str | None
+    """None if the registry is too old to have GUIDs."""
+    type: SchemaType
+    schema: str
+    """The canonical text."""
+    references: list[SchemaReference]
     versions: list[int]
     """All versions of the subject that are not deleted, in ascending order."""
     compatibility: CompatibilityLevel
     """The subject's own level, or else the global one."""
     referenced_by: list[SubjectVersion]
     """The versions that refer to this one."""
+
+
+@dataclasses.dataclass(frozen=True)
+class RegisteredSchema:
+    """One version of a subject."""
+
+    subject: str
+    version: int
+    id: int
+    guid: str | None
+    """None if the registry is too old to have GUIDs."""
+    type: SchemaType
+    schema: str
+    """The canonical text."""
+    references: list[SchemaReference]
 
 
 @dataclasses.dataclass(frozen=True)
@@ -446,9 +496,16 @@ class GroupSummary:
 
 
 @dataclasses.dataclass(frozen=True)
-class GroupOverview(GroupSummary):
+class GroupOverview:
     """A group with its topics and total lag."""
 
+    id: str
+    type: str
+    """The group protocol in lower case: `classic`, `consumer`, `share` or `streams`."""
+    protocol_type: str
+    """What the members are, such as `consumer` or `connect`. It is empty if the group only has offsets."""
+    state: str
+    """Kafka's name of the state, such as `Stable` or `Empty`."""
     member_count: int | None
     """`None` if the group could not be described."""
     topics: list[str]
@@ -460,7 +517,7 @@ class GroupOverview(GroupSummary):
 
 
 @dataclasses.dataclass(frozen=True)
-class Assignment:
+class MemberAssignment:
     """The partitions of one topic that are assigned to a member."""
 
     topic: str
@@ -468,7 +525,7 @@ class Assignment:
 
 
 @dataclasses.dataclass(frozen=True)
-class StreamsTasks:
+class MemberTasks:
     """The task IDs of a member of a streams group."""
 
     active: list[str]
@@ -483,11 +540,11 @@ class GroupMember:
     instance_id: str | None
     client_id: str
     host: str
-    assignment: list[Assignment]
+    assignment: list[MemberAssignment]
     """It is empty while a classic group rebalances, and for members that are not consumers. In a streams group, it has
     the input partitions of the member's active tasks.
     """
-    tasks: StreamsTasks | None
+    tasks: MemberTasks | None = dataclasses.field(default=None, kw_only=True)
     """The IDs of the member's tasks, such as `0_3`. Only the members of a streams group have them."""
 
 
@@ -513,9 +570,16 @@ class GroupPartition:
 
 
 @dataclasses.dataclass(frozen=True)
-class GroupDetails(GroupSummary):
+class GroupDetails:
     """A group with its members and offsets."""
 
+    id: str
+    type: str
+    """The group protocol in lower case: `classic`, `consumer`, `share` or `streams`."""
+    protocol_type: str
+    """What the members are, such as `consumer` or `connect`. It is empty if the group only has offsets."""
+    state: str
+    """Kafka's name of the state, such as `Stable` or `Empty`."""
     members: list[GroupMember]
     partitions: list[GroupPartition]
     """Every partition that the group subscribes to or has committed an offset for."""
@@ -562,12 +626,12 @@ class ClusterStatus:
     ephemeral: bool
     """`advance` works only in an ephemeral cluster."""
     reset_enabled: bool
+    kdc_enabled: bool
+    """Whether the cluster has a test KDC, which may be stopped."""
     may_alter: bool
     """Whether the caller has Alter on the cluster, which faults, `advance`, snapshots and `reset` need."""
-    emulated_release: str | None = None
+    emulated_release: str | None
     """The release of Apache Kafka that the brokers emulate, such as `3.9`, or `None` if there is none."""
-    kdc_enabled: bool = False
-    """Whether the cluster has a test KDC, which may be stopped."""
 
 
 @dataclasses.dataclass(frozen=True)
@@ -583,11 +647,13 @@ class PartitionState:
 
 
 @dataclasses.dataclass(frozen=True)
-class _Setting(Generic[_Source]):
+class ConfigEntry:
+    """One setting of a topic, a group or a broker. All values are text, as in Kafka, because some exceed 2^53."""
+
     name: str
     value: str | None
     """`None` if the setting has no value or is sensitive."""
-    source: _Source
+    source: Literal["topic", "broker", "cluster", "startup", "default", "group"]
     default_value: str | None
     """Kafka's built-in default."""
     inherited_value: str | None
@@ -605,16 +671,6 @@ class _Setting(Generic[_Source]):
     ignored: bool
     """Whether Ottla accepts the setting without acting on it."""
     documentation: str | None
-
-
-@dataclasses.dataclass(frozen=True)
-class ConfigEntry(_Setting[Literal["topic", "broker", "cluster", "startup", "default"]]):
-    """A setting of a topic or a broker."""
-
-
-@dataclasses.dataclass(frozen=True)
-class GroupConfigEntry(_Setting[Literal["group", "broker", "cluster", "startup", "default"]]):
-    """A setting of a group."""
 
 
 @dataclasses.dataclass(frozen=True)
@@ -699,15 +755,15 @@ class ScramUser:
 class ClientQuota:
     """The quotas of a user, a client ID, both, or an IP address."""
 
-    user: str | None
-    client_id: str | None
-    ip: str | None
+    user: str | None = dataclasses.field(default=None, kw_only=True)
+    client_id: str | None = dataclasses.field(default=None, kw_only=True)
+    ip: str | None = dataclasses.field(default=None, kw_only=True)
     quotas: dict[str, float]
     """The limits by Kafka's names, such as `producer_byte_rate`."""
 
 
 @dataclasses.dataclass(frozen=True)
-class FaultApi:
+class FaultApiChoice:
     """A Kafka API with the matchers that its requests support."""
 
     name: str
@@ -718,7 +774,7 @@ class FaultApi:
 class FaultChoices:
     """The names that a fault rule accepts."""
 
-    apis: list[FaultApi]
+    apis: list[FaultApiChoice]
     """Each API comes with the matchers that its requests support, apart from `client_id` and `node_id`."""
     errors: list[str]
 
@@ -727,36 +783,36 @@ class FaultChoices:
 class FaultRule:
     """The requests that a fault applies to, and its effect. All given matchers must match."""
 
-    api: str | None
+    api: str | None = dataclasses.field(default=None, kw_only=True)
     """Matches the requests of a Kafka API, such as Produce, or of SchemaRegistry."""
-    topic: str | None
+    topic: str | None = dataclasses.field(default=None, kw_only=True)
     """Matches requests that name this topic."""
-    partition: int | None
+    partition: int | None = dataclasses.field(default=None, kw_only=True)
     """Matches requests that name this partition."""
-    group: str | None
+    group: str | None = dataclasses.field(default=None, kw_only=True)
     """Matches requests that name this group."""
-    transactional_id: str | None
+    transactional_id: str | None = dataclasses.field(default=None, kw_only=True)
     """Matches requests that name this transactional ID."""
-    client_id: str | None
+    client_id: str | None = dataclasses.field(default=None, kw_only=True)
     """Matches requests with this client ID."""
-    node_id: int | None
+    node_id: int | None = dataclasses.field(default=None, kw_only=True)
     """Limits the fault to one broker."""
-    skip: int | None
+    skip: int | None = dataclasses.field(default=None, kw_only=True)
     """The number of matching requests to let through first. Defaults to 0."""
-    times: int | Literal["always"] | None
+    times: int | Literal["always"] | None = dataclasses.field(default=None, kw_only=True)
     """The number of requests to affect, or "always". Defaults to 1."""
-    when: Literal["before", "after"] | None
+    when: Literal["before", "after"] | None = dataclasses.field(default=None, kw_only=True)
     """Whether the effect comes before or after the request is applied."""
-    error: str | None
+    error: str | None = dataclasses.field(default=None, kw_only=True)
     """Responds with this Kafka error, such as NOT_ENOUGH_REPLICAS. SchemaRegistry takes an HTTP status, such as "503".
     """
-    disconnect: bool | None
+    disconnect: bool | None = dataclasses.field(default=None, kw_only=True)
     """Closes the connection instead of responding."""
-    delay_ms: int | None
+    delay_ms: int | None = dataclasses.field(default=None, kw_only=True)
     """Delays the request, or each write to a slow disk."""
-    hold: bool | None
+    hold: bool | None = dataclasses.field(default=None, kw_only=True)
     """Holds the request until the fault is released or removed."""
-    disk: Literal["full", "slow"] | None
+    disk: Literal["full", "slow"] | None = dataclasses.field(default=None, kw_only=True)
     """Makes the disk full or slow until the fault is removed."""
     until_restart: bool | None = dataclasses.field(default=None, kw_only=True)
     """Ends the fault on a broker when that broker stops or restarts. By default, it outlives a restart."""
@@ -825,9 +881,9 @@ class ChaosReport:
     """The number of faults that hit."""
     faults: list[ChaosFault]
     """The latest 1,000 faults that hit, oldest first."""
-    experiments: list[ChaosExperiment] = dataclasses.field(default_factory=list, kw_only=True)
+    experiments: list[ChaosExperiment]
     """The directed experiments. A run has them only with the option `crash` or `experiments`."""
-    commit_interval_ms: int | None = dataclasses.field(default=None, kw_only=True)
+    commit_interval_ms: int | None
     """The time between the application's commits, or None if no run since the last reset could measure it."""
 
 
@@ -911,17 +967,17 @@ class Finding:
     """One sentence with the evidence. It contains no control characters and no record contents."""
     remedy: str
     """What to do, as a command or as a setting of the client's library. It is empty if the group is doing well."""
-    group: str | None
-    """It is absent if the broker cannot tell the client's group, as after a failed login."""
-    topic: str | None
-    partition: int | None
-    offset: int | None
     command: list[str] | None = dataclasses.field(default=None, kw_only=True)
     """The arguments of the `ottla` command with which the remedy ends, if it has one. They name no broker."""
     command_purpose: str | None = dataclasses.field(default=None, kw_only=True)
     """The words that introduce `command` in the remedy, such as "To see the brokers, run"."""
     remedy_without_command: str | None = dataclasses.field(default=None, kw_only=True)
     """The sentences of the remedy before `command_purpose`. It is absent if there is no command."""
+    group: str | None = dataclasses.field(default=None, kw_only=True)
+    """It is absent if the broker cannot tell the client's group, as after a failed login."""
+    topic: str | None = dataclasses.field(default=None, kw_only=True)
+    partition: int | None = dataclasses.field(default=None, kw_only=True)
+    offset: int | None = dataclasses.field(default=None, kw_only=True)
     topic_deleted: bool | None = dataclasses.field(default=None, kw_only=True)
     """It is true if `topic` has no records because a client deleted it, and absent otherwise."""
 
@@ -1162,13 +1218,13 @@ class Event:
     first_time: int
     """The time of the first occurrence."""
     node_id: int
-    topic: str | None
-    group: str | None
-    transactional_id: str | None
-    client_id: str | None
-    error: str | None
+    topic: str | None = dataclasses.field(default=None, kw_only=True)
+    group: str | None = dataclasses.field(default=None, kw_only=True)
+    transactional_id: str | None = dataclasses.field(default=None, kw_only=True)
+    client_id: str | None = dataclasses.field(default=None, kw_only=True)
+    error: str | None = dataclasses.field(default=None, kw_only=True)
     """The name of the Kafka error that the client received."""
-    setting: str | None
+    setting: str | None = dataclasses.field(default=None, kw_only=True)
     """The setting that caused the event."""
     details: dict[str, Any]
     """The numbers and other facts that are specific to the kind of event."""
@@ -1193,8 +1249,6 @@ __all__ = [
     "AclOperation",
     "AclPermission",
     "Advice",
-    "Assignment",
-    "BrokerInfo",
     "BrokerStatus",
     "BrokerTraffic",
     "BrowsedHeader",
@@ -1213,7 +1267,8 @@ __all__ = [
     "ConfigEntry",
     "ConnectedClient",
     "Content",
-    "CopyResult",
+    "ContentBytes",
+    "CopyStep",
     "CrashMoment",
     "CrashWait",
     "DeliveryReport",
@@ -1222,12 +1277,12 @@ __all__ = [
     "Explanation",
     "ExportPage",
     "ExportedSnapshot",
-    "FailureReason",
-    "FaultApi",
+    "FaultApiChoice",
     "FaultChoices",
     "FaultRule",
     "FaultStatus",
     "FetchPosition",
+    "FilterFailure",
     "FilterFailures",
     "Finding",
     "FlowClient",
@@ -1235,19 +1290,20 @@ __all__ = [
     "FlowOmissions",
     "FlowRead",
     "FlowTopic",
-    "GroupConfigEntry",
     "GroupDetails",
     "GroupMember",
     "GroupOverview",
     "GroupPartition",
     "GroupSummary",
+    "Index",
     "KdcStatus",
     "KerberosFiles",
     "KerberosUser",
     "LoginStatus",
+    "MemberAssignment",
+    "MemberTasks",
     "OpenTransaction",
     "Overview",
-    "PageProgress",
     "PartitionDetails",
     "PartitionState",
     "Partitioner",
@@ -1270,7 +1326,6 @@ __all__ = [
     "SearchMatch",
     "SettledRecord",
     "Snapshot",
-    "StreamsTasks",
     "SubjectSummary",
     "SubjectVersion",
     "TopicDetails",
