@@ -6,8 +6,7 @@
  * It saves the data directories of one broker and of three, after a clean stop and, with logins and ACLs, after a kill.
  * It does the same, without logins, for two and three brokers that met at the ZooKeeper stand-in. It also saves a
  * directory with schemas and Kerberos keys, one whose `_schemas` the registry service wrote, one with saved records, a
- * schema export, and snapshots with and without schemas. surface.txt lists the release's flags, routes, fields and
- * metrics, and python.txt, java.txt and go.txt list the names in its packages. Each list omits what earlier releases had.
+ * schema export, and snapshots with and without schemas.
  */
 import { deepStrictEqual, strictEqual } from 'node:assert';
 import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
@@ -22,21 +21,16 @@ import {
   type Expectation,
   type FixtureKind,
   fixtureKinds,
-  namesAddedBy,
-  releases,
   releasesPath,
   startArguments,
 } from '../test/release/fixture.ts';
-import { nameListers } from '../test/release/package-names.ts';
 import { writeServiceSchemas } from '../test/release/registry-service.ts';
 import { writeSavedRecords } from '../test/release/saved-records.ts';
 import { schemaExportOf, schemaSnapshotOf, writeSchemasAndKeys } from '../test/release/schemas-and-keys.ts';
 import { StandInCluster } from '../test/release/stand-in-cluster.ts';
 import { readStoredState, readVoters } from '../test/release/stored-state.ts';
-import { surfaceOf } from '../test/release/surface.ts';
 import { WORKLOAD_ARGUMENTS, Workload } from '../test/release/workload.ts';
 import { temporaryFolder } from '../test/support/processes.ts';
-import { toolsOf } from '../test/support/toolchain.ts';
 
 /** The data is years old from the start, so a test that depends on today's date fails at once and not some day. */
 const WRITTEN_AT_MS = Date.UTC(2020, 0, 1);
@@ -99,12 +93,6 @@ async function writeFixture(checkout: string, target: string, kind: FixtureKind)
   }
 }
 
-function additionsTo(list: `${string}.txt`, names: readonly string[]): string {
-  const listing = releases.filter((release) => existsSync(join(releasesPath, release, list)));
-  const known = new Set(listing.flatMap((release) => namesAddedBy(release, list)));
-  return names.filter((name) => !known.has(name)).join('\n');
-}
-
 async function main([checkout, release]: readonly string[]): Promise<string | null> {
   if (checkout === undefined || release === undefined)
     return 'Usage: write-release-fixtures.js <built checkout> <name>';
@@ -128,12 +116,7 @@ async function main([checkout, release]: readonly string[]): Promise<string | nu
     'schema-snapshot.json': () => schemaSnapshotOf(resolve(checkout)),
     'schema-export.txt': () => schemaExportOf(resolve(checkout)),
     'snapshot.json': () => exportedSnapshotOf(resolve(checkout)),
-    'surface.txt': async () => additionsTo('surface.txt', await surfaceOf(resolve(checkout))),
   };
-  for (const [language, prepare] of Object.entries(nameListers)) {
-    texts[`${language}.txt`] = async () =>
-      additionsTo(`${language}.txt`, await toolsOf(await prepare())(resolve(checkout)));
-  }
   for (const [name, textOf] of Object.entries(texts)) {
     const target = join(folder, name);
     const isKept = existsSync(target);

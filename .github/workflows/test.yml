@@ -64,7 +64,7 @@ jobs:
     steps:
       - uses: actions/checkout@v6
         with:
-          # Some tests compare the packages with those of a release's commit.
+          # Some tests run the manual of the last release's commit.
           fetch-depth: 0
           persist-credentials: false
       - run: git config --system --add safe.directory '*'

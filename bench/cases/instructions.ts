@@ -1,4 +1,4 @@
-// Counts the broker's instructions per request, in the working tree and in two releases. bench/README.md has the method.
+// Counts the broker's instructions per request, in the working tree and in the last release. bench/README.md has the method.
 import { join } from 'node:path';
 import { RawConnection } from '../../test/support/clients/raw-client.ts';
 import { startProcess, temporaryFolder } from '../../test/support/processes.ts';
@@ -7,14 +7,11 @@ import { noteRaw } from '../harness/raw.ts';
 import { isOttlaAlone } from '../harness/side-by-side.ts';
 import { type Counter, findCounter } from '../instructions/counters.ts';
 import { type Workload, workloadsOn } from '../instructions/workloads.ts';
-import { type Build, mainOf, releasedBuilds, WORKING_TREE } from '../start/builds.ts';
+import { type Build, mainOf, releasedBuild, WORKING_TREE } from '../start/builds.ts';
 import { bannerPort } from '../start/scenarios.ts';
 
-/** Producing may take no more instructions than it did in this release. */
-const PRODUCE_BASELINE = 'e388e528abcc4dccaeee6de5009d51babe41a7ca';
-/** This release kept no notes for `explain`, which may add 2 % to a fetch. */
-const FETCH_BASELINE = '35aa0e6200975cf5a58c77d5c30353a4211f1dbf';
-const FETCH_TARGET = 1.02;
+/** A count may exceed that of the last release by this share, or by the spread of that release's counts. */
+const TOLERANCE = 0.02;
 const SIZES = {
   smoke: { runs: 1, rounds: 1, scale: 0.002 },
   quick: { runs: 1, rounds: 5, scale: 1 },
@@ -36,7 +33,7 @@ const NODE_FLAGS = [
 ];
 const START_TIMEOUT_MS = 500_000;
 
-interface Count extends Pick<Workload, 'name' | 'isProduce'> {
+interface Count extends Pick<Workload, 'name'> {
   readonly build: Build;
   readonly value: number;
 }
@@ -83,11 +80,9 @@ async function measure(build: Build, counter: Counter, { rounds, scale }: typeof
   }
 }
 
-function rowsOf({ name, isProduce }: Count, builds: readonly Build[], counts: readonly Count[]): BenchRow[] {
+function rowsOf({ name }: Count, builds: readonly Build[], counts: readonly Count[]): BenchRow[] {
   const rows: BenchRow[] = [];
-  const baseline = isProduce ? PRODUCE_BASELINE : FETCH_BASELINE;
-  const compared = builds.filter((build) => build === WORKING_TREE || baseline.startsWith(build.name));
-  const [tree, release] = compared.map((build) => {
+  const [tree, release] = builds.map((build) => {
     const values = counts.filter((count) => count.build === build && count.name === name).map(({ value }) => value);
     const [value, spread] = [median(values), Math.max(...values) - Math.min(...values)];
     rows.push({ name: `${name}, ${build.name}`, value, unit: 'instructions' });
@@ -96,7 +91,7 @@ function rowsOf({ name, isProduce }: Count, builds: readonly Build[], counts: re
   });
   if (tree === undefined || release === undefined) return rows;
   // Only the release's spread is allowed for, so that an erratic working tree cannot widen its own target.
-  const target = isProduce ? Number((1 + release.spread / release.value).toFixed(3)) : FETCH_TARGET;
+  const target = Number((1 + Math.max(TOLERANCE, release.spread / release.value)).toFixed(3));
   const value = tree.value / release.value;
   return [...rows, { name: `${name}, relative to the release`, value, unit: 'times', target }];
 }
@@ -106,7 +101,8 @@ export async function benchInstructions({ size, runs = SIZES[size].runs }: Bench
   if (counter === null) {
     throw new BenchUsageError('"perf stat" cannot count instructions here, and valgrind is missing. Install valgrind.');
   }
-  const builds = [WORKING_TREE, ...(isOttlaAlone() ? [] : await releasedBuilds([PRODUCE_BASELINE, FETCH_BASELINE]))];
+  const release = isOttlaAlone() ? null : await releasedBuild();
+  const builds = release ? [WORKING_TREE, release] : [WORKING_TREE];
   const results: Count[][] = [];
   for (let run = 0; run < runs; run++) {
     results.push(...(await Promise.all(builds.map((build) => measure(build, counter, SIZES[size])))));

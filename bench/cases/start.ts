@@ -4,7 +4,7 @@ import { type BenchOptions, type BenchRow, BenchUsageError, median } from '../ha
 import { noteRaw } from '../harness/raw.ts';
 import { isOttlaAlone } from '../harness/side-by-side.ts';
 import { markdownTable } from '../report/markdown-table.ts';
-import { BASELINE, type Build, releasedBuilds, WORKING_TREE } from '../start/builds.ts';
+import { type Build, releasedBuild, WORKING_TREE } from '../start/builds.ts';
 import { SCENARIOS, type Scenario } from '../start/scenarios.ts';
 import { LIMITS, targetRows } from '../start/targets.ts';
 
@@ -50,9 +50,10 @@ export async function benchStart({ size, only, runs = RUNS[size] }: BenchOptions
     const names = SCENARIOS.map(({ name }) => name).join(', ');
     throw new BenchUsageError(`--only matches no row and no scenario. The scenarios are ${names}.`);
   }
-  const releases = isOttlaAlone() ? [] : await releasedBuilds();
+  const release = isOttlaAlone() ? null : await releasedBuild();
+  const baseline: Column | null = release && { build: release, medians: new Map() };
   const tree: Column = { build: WORKING_TREE, medians: new Map() };
-  const columns = [...releases.map((build): Column => ({ build, medians: new Map() })), tree];
+  const columns = baseline ? [baseline, tree] : [tree];
   const scratch = temporaryFolder('bench');
   try {
     for (const scenario of scenarios) {
@@ -69,9 +70,8 @@ export async function benchStart({ size, only, runs = RUNS[size] }: BenchOptions
     ...columns.map(({ medians }) => medians.get(name)?.toFixed(1) ?? '-'),
   ]);
   console.log(`\n${markdownTable(['Median', ...columns.map(({ build }) => build.name)], cells)}`);
-  const baseline = columns.find(({ build }) => build.name === BASELINE);
-  if (baseline === undefined)
-    console.log(`\nThe required targets are not checked, because ${BASELINE} was not measured.`);
+  if (baseline === null)
+    console.log('\nThe required targets are not checked, because the last release was not measured.');
   const measured = rows.flatMap(({ name, unit }) => {
     const [value, target] = [tree.medians.get(name), LIMITS.get(name)];
     return value === undefined ? [] : { name, value, unit, ...(target !== undefined && { target }) };

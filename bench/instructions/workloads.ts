@@ -5,7 +5,6 @@ import type { Body, RawConnection } from '../../test/support/clients/raw-client.
 
 export interface Workload {
   readonly name: string;
-  readonly isProduce: boolean;
   readonly warmUpRequests: number;
   readonly requestsPerRound: number;
   /** Sends one request, checks its response, and returns the number of batches or megabytes. */
@@ -69,8 +68,8 @@ export async function workloadsOn(connection: RawConnection): Promise<Workload[]
   const large = await producerOf(connection, 'large', BATCH_RECORDS);
   const fetch = () => fetchOldest(connection, 'large');
   return [
-    { name: 'per small request', isProduce: true, warmUpRequests: 15_000, requestsPerRound: 300, send: small },
-    { name: 'per produced batch', isProduce: true, warmUpRequests: 3000, requestsPerRound: 128, send: large },
-    { name: 'per fetched megabyte', isProduce: false, warmUpRequests: 2000, requestsPerRound: 40, send: fetch },
+    { name: 'per small request', warmUpRequests: 15_000, requestsPerRound: 300, send: small },
+    { name: 'per produced batch', warmUpRequests: 3000, requestsPerRound: 128, send: large },
+    { name: 'per fetched megabyte', warmUpRequests: 2000, requestsPerRound: 40, send: fetch },
   ];
 }

@@ -1,7 +1,9 @@
 // Derives the required targets and the aims of the start benchmark from its medians.
 import type { BenchRow } from '../harness/bench.ts';
-import { BASELINE } from './builds.ts';
 import { ROWS } from './scenarios.ts';
+
+/** A start may be no slower than in the last release. This allows for the noise of a median. */
+const RELEASE_RATIO_MAX = 1.1;
 
 /** The medians of one build, by row name. */
 export type Medians = ReadonlyMap<string, number>;
@@ -11,8 +13,13 @@ export function targetRows(tree: Medians, baseline: Medians | undefined): BenchR
   const own = (row: string) => tree.get(row) ?? Number.NaN;
   const relative = (row: string) => own(row) / (baseline?.get(row) ?? Number.NaN);
   const targets: [name: string, value: number, target: number, unit: string][] = [
-    [`required: the command, relative to ${BASELINE}`, relative(ROWS.command), 1.25, '×'],
-    [`required: the first embedded start, relative to ${BASELINE}`, relative(ROWS.firstStart), 1.25, '×'],
+    ['required: the command, relative to the last release', relative(ROWS.command), RELEASE_RATIO_MAX, '×'],
+    [
+      'required: the first embedded start, relative to the last release',
+      relative(ROWS.firstStart),
+      RELEASE_RATIO_MAX,
+      '×',
+    ],
     ['aim: the command, relative to an empty program', own(ROWS.command) / own(ROWS.emptyProgram), 2, '×'],
     ['aim: a second start', own(ROWS.secondStart), 10, 'ms'],
     ['aim: the first reset', own(ROWS.firstReset), 10, 'ms'],

@@ -13,17 +13,17 @@ const tree = new Map([
 const verdicts = (baseline?: Medians) =>
   Object.fromEntries(targetRows(tree, baseline).map((row) => [row.name, isMet(row)]));
 
-test('requires each start to take at most a quarter longer than in the baseline release', () => {
+test('requires each start to take at most a tenth longer than in the last release', () => {
   expect(
     verdicts(
       new Map([
-        [ROWS.command, 88],
-        [ROWS.firstStart, 71],
+        [ROWS.command, 101],
+        [ROWS.firstStart, 81],
       ]),
     ),
   ).toMatchObject({
-    'required: the command, relative to 95cfd12': true,
-    'required: the first embedded start, relative to 95cfd12': false,
+    'required: the command, relative to the last release': true,
+    'required: the first embedded start, relative to the last release': false,
   });
 });
 

@@ -8,7 +8,7 @@ import { repositoryPath } from '../support/processes.ts';
 
 const compiler = join(repositoryPath, 'node_modules', 'typescript', 'bin', 'tsc');
 const program = `import { Broker, type BrokerOptions, type Cluster } from 'ottla';
-  const options: BrokerOptions = { port: 0, ephemeral: true, logger: console };
+  const options: BrokerOptions = { port: 0, ephemeral: true, logger: console, topics: ['orders', { name: 'paid' }] };
   export async function run(): Promise<string> {
     const cluster: Cluster = await Broker.start({ ...options, brokers: 3 });
     await cluster.stop();

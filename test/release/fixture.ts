@@ -1,5 +1,5 @@
 /** A fixture is a data directory that a release wrote (`<name>.br`), and what that release served from it (`<name>.json`). */
-import { readdirSync, readFileSync } from 'node:fs';
+import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { repositoryPath } from '../support/processes.ts';
 import { ADMIN } from './access-and-shares.ts';
@@ -18,14 +18,14 @@ export interface Expectation {
   readonly state: StoredState;
 }
 
-/** Each release has a folder here. The path also holds for the script that loads this module from dist/. */
+/** A release that changes a format has a folder here. The path also holds for the script that loads this module from dist/. */
 export const releasesPath = join(repositoryPath, 'test/release');
 
 export const releases = readdirSync(releasesPath, { withFileTypes: true })
   .filter((entry) => entry.isDirectory())
   .map(({ name }) => name);
 
-/** These releases also have fixtures for schemas, Kerberos and the language packages. */
+/** These releases also have fixtures for schemas and Kerberos. */
 export const releasesSince95cfd12 = releases.filter((name) => name !== '5dc382f' && name !== 'e388e52');
 
 /** These releases also have a schema export. */
@@ -36,12 +36,6 @@ export const releasesSince1da28da8 = releasesSince35aa0e6.filter((name) => name 
 
 /** These releases also have saved records. */
 export const releasesSinceA57bb463 = releasesSince1da28da8.filter((name) => name !== '1da28da8' && name !== '97fd4e46');
-
-/** Reads a list such as `surface.txt`, which has only the names that no earlier release had. It may be empty. */
-export const namesAddedBy = (release: string, list: `${string}.txt`): string[] =>
-  readFileSync(join(releasesPath, release, list), 'utf8')
-    .split('\n')
-    .filter((line) => line !== '');
 
 export interface FixtureKind {
   readonly name: string;

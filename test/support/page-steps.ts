@@ -1,6 +1,7 @@
 // Turns a Markdown page into the steps that a reader would take. A code block that cannot be turned into a step is an error.
 
 import { readdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
 
 export type Step =
   /** One line of an `sh` block, with its continuation lines, or a `$` line of a `console` block, with the output below it. */
@@ -63,15 +64,15 @@ export function isShown(printed: string, { output, varies }: Shown): boolean {
   return new RegExp(`^${parts.join('.*')}$`).test(normalized(printed));
 }
 
-const DOCS = new URL('../../docs/', import.meta.url);
+const DOCS = join(import.meta.dirname, '../../docs');
 
 /** The text of each page that must begin with a task and an example, by its path in docs/. */
-export function guidePages(): Map<string, string> {
+export function guidePages(docs = DOCS): Map<string, string> {
   const paths = ['guides', 'testing'].flatMap((folder) =>
-    readdirSync(new URL(folder, DOCS)).map((name) => `${folder}/${name}`),
+    readdirSync(join(docs, folder)).map((name) => `${folder}/${name}`),
   );
   return new Map(
-    paths.filter((path) => path.endsWith('.md')).map((path) => [path, readFileSync(new URL(path, DOCS), 'utf8')]),
+    paths.filter((path) => path.endsWith('.md')).map((path) => [path, readFileSync(join(docs, path), 'utf8')]),
   );
 }
 

@@ -1,9 +1,9 @@
 // Other machines, made of namespaces. They need no root, and change nothing outside.
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { plainEnvironment } from '../../support/loopback.ts';
 import { startProcess, temporaryFolder } from '../../support/processes.ts';
 import { until } from '../../support/until.ts';
-import { plainEnvironment } from '../released/loopback.ts';
 
 export type Machine = Awaited<ReturnType<typeof startMachine>>;
 

@@ -7,6 +7,7 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { builtPackages, environmentWithoutNode } from '../../support/packages.ts';
 import { repositoryPath, runOrThrow, temporaryFolder } from '../../support/processes.ts';
 import { firstMissing, suiteTitle } from '../../support/toolchain.ts';
+import { checkOutLastRelease } from '../released/history.ts';
 
 const TIMEOUT_MS = 1_200_000;
 const what = await firstMissing([
@@ -18,6 +19,7 @@ const title = suiteTitle(
   what === null ? { kind: 'ready', tools: null } : { kind: 'missing', what },
 );
 const textOf = (path: string): string => readFileSync(join(repositoryPath, path), 'utf8');
+const manuals = Object.entries({ 'the working tree': repositoryPath, 'the last release': await checkOutLastRelease() });
 const { version } = JSON.parse(textOf('package.json'));
 
 describe.skipIf(what !== null)(title, { timeout: TIMEOUT_MS }, () => {
@@ -64,7 +66,7 @@ print(json.dumps({"requires": m.requires("ottla"), "files": [str(file) for file 
     expect(await run(join(home, 'venv', 'bin', 'pytest'), [], project)).toMatch(/= 3 passed in /);
   });
 
-  test('runs the Python code in the manual', async () => {
+  test.each(manuals)('runs the Python code in the manual of %s', async (_, root) => {
     const pages = [
       'docs/start/python.md',
       'docs/guides/security.md',
@@ -72,7 +74,7 @@ print(json.dumps({"requires": m.requires("ottla"), "files": [str(file) for file 
       'docs/guides/schema-registry.md',
       'docs/testing/chaos.md',
     ];
-    const text = pages.map((page) => textOf(page)).join('\n');
+    const text = pages.map((page) => readFileSync(join(root, page), 'utf8')).join('\n');
     const code = [...text.matchAll(/^```python\n(.*?)^```$/gms)].map(([, block]) => block).join('\n');
     writeFileSync(join(home, 'test_docs.py'), code);
     const count = code.match(/def test_/g)?.length;

@@ -1,15 +1,22 @@
-/** Runs the examples of each release's manual on the current build. An example that several releases share runs once. */
-import { existsSync, mkdirSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
+/** Runs the examples of the last release's manual on the current build. The tests of the language packages run the other languages. */
+import { mkdirSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
+import { isDeepStrictEqual } from 'node:util';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { cliOf } from '../../release/cli-process.ts';
+import { LAST_RELEASE } from '../../support/last-release.ts';
+import { plainEnvironment, runOnLoopback, TIMEOUT_MS } from '../../support/loopback.ts';
+import { type Step, stepsOf } from '../../support/page-steps.ts';
 import { repositoryPath, temporaryFolder } from '../../support/processes.ts';
 import { prepareNamespaces, suiteTitle } from '../../support/toolchain.ts';
-import { checkOut, newestFirst } from './history.ts';
-import { plainEnvironment, runOnLoopback, TIMEOUT_MS } from './loopback.ts';
-import { expectOnlyDifferences } from './verdict.ts';
-import { applyEdits } from './vitest-files.ts';
+import { followOpening, openingsOf } from '../readme/openings.ts';
+import { Reader } from '../readme/reader.ts';
+import { checkOutLastRelease } from './history.ts';
 
+/** These programs show what a failure prints. */
+const FAILURES: Record<string, RegExp> = {
+  'docs/start/test-frameworks.md, program 2': /for 1 record in topic "orders", but found none.*ordres/s,
+};
 const LIBRARIES = ['kafkajs', 'vitest'];
 const importsOf = (code: string): string[] =>
   [...code.matchAll(/(?:from |require\()'(.*?)'/g)].map(([, name]) => name!);
@@ -26,10 +33,8 @@ function programsOf(page: string): string[] {
 }
 
 /** Returns the commands of the pages that the release's own test followed, up to the first that needs another tool. */
-async function sessionsOf(root: string) {
+function sessionsOf(root: string) {
   const path = join(root, 'test/compat/readme/readme.test.ts');
-  if (!existsSync(path)) return [];
-  const { stepsOf } = await import(join(root, 'test/support/page-steps.ts'));
   const calls = readFileSync(path, 'utf8').matchAll(/follow\('(.*?)', (?:'ottla'|[A-Z]+_FOLDER)(?:, '(.*?)')?\)/g);
   return [...calls].flatMap(([, page, endHeading]) => {
     const steps = stepsOf(readFileSync(join(root, page), 'utf8').split(endHeading)[0]!).filter(
@@ -60,54 +65,52 @@ function newProject(): string {
   return path;
 }
 
-const namespaces = await prepareNamespaces();
-const seen = new Set<string>();
-const isNew = (text: string): boolean => seen.size < seen.add(text).size;
-
-for (const release of newestFirst) {
-  const root = await checkOut(release);
-  applyEdits(release, root);
-  const pages = readdirSync(root, { recursive: true, encoding: 'utf8' }).filter((path) =>
-    /^(README|docs\/.*)\.md$/.test(path),
-  );
-  const programs = pages.sort().flatMap((page) =>
-    programsOf(readFileSync(join(root, page), 'utf8')).map((code, index) => ({
-      name: `${page}, program ${index + 1}`,
-      code,
-    })),
-  );
-  symlinkSync(join(repositoryPath, 'node_modules'), join(root, 'node_modules'));
-  const sessions = await sessionsOf(root);
-
-  describe.skipIf(namespaces.kind === 'missing')(suiteTitle(release, namespaces), { timeout: TIMEOUT_MS }, () => {
-    test('has complete programs', () => expect(programs).not.toEqual([]));
-
-    for (const { name, code } of programs.filter(({ code }) => isNew(code))) {
-      test(name, async () => {
-        const project = newProject();
-        writeFileSync(join(project, 'example.test.js'), code);
-        const runner = importsOf(code).some((name) => name.endsWith('vitest'))
-          ? ['node_modules/vitest/vitest.mjs', 'run', '--testTimeout=120000', '--hookTimeout=120000']
-          : [];
-        const { exitCode, stdout, stderr } = await runOnLoopback(
-          [process.execPath, ...runner, 'example.test.js'],
-          project,
-        );
-        expectOnlyDifferences(release, name, exitCode === 0 ? [] : [{ test: name, error: stdout + stderr }]);
-      });
-    }
-
-    for (const { page, steps } of sessions.filter(({ steps }) => isNew(JSON.stringify(steps)))) {
-      test(`${page}, commands`, async () => {
-        const project = newProject();
-        const { Reader } = await import(join(root, 'test/compat/readme/reader.ts'));
-        const env = { ...plainEnvironment, PATH: [project, process.env['PATH']].join(delimiter) };
-        const failures = await new Reader({ directory: project, scratchPath: project, env }).follow(steps).then(
-          () => [],
-          (error) => [{ test: page, error: String(error) }],
-        );
-        expectOnlyDifferences(release, page, failures);
-      });
-    }
+/** The wording of output may change, so a command that today's page also shows must print what that page shows. */
+function withCurrentOutput(steps: readonly Step[], current: readonly Step[]): Step[] {
+  const unused = current.filter((step) => step.kind === 'command');
+  return steps.map((step) => {
+    const index = step.kind === 'command' ? unused.findIndex(({ text }) => text === step.text) : -1;
+    return index < 0 ? step : unused.splice(index, 1)[0]!;
   });
 }
+
+const namespaces = await prepareNamespaces();
+const root = await checkOutLastRelease();
+const pages = readdirSync(root, { recursive: true, encoding: 'utf8' }).filter((path) =>
+  /^(README|docs\/.*)\.md$/.test(path),
+);
+const programs = pages
+  .sort()
+  .flatMap((page) =>
+    programsOf(readFileSync(join(root, page), 'utf8')).map((code, index) => [`${page}, program ${index + 1}`, code]),
+  );
+const sessions = sessionsOf(root);
+
+describe.skipIf(namespaces.kind === 'missing')(suiteTitle(LAST_RELEASE, namespaces), { timeout: TIMEOUT_MS }, () => {
+  test('has programs and commands', () => expect(Math.min(programs.length, sessions.length)).toBeGreaterThan(0));
+
+  test.each(programs)('%s', async (name, code) => {
+    const project = newProject();
+    writeFileSync(join(project, 'example.test.js'), code);
+    const runner = importsOf(code).some((name) => name.endsWith('vitest'))
+      ? ['node_modules/vitest/vitest.mjs', 'run', '--testTimeout=120000', '--hookTimeout=120000']
+      : [];
+    const { exitCode, stdout, stderr } = await runOnLoopback([process.execPath, ...runner, 'example.test.js'], project);
+    if (name in FAILURES) expect(stdout + stderr).toMatch(FAILURES[name]!);
+    else expect(exitCode, stdout + stderr).toBe(0);
+  });
+
+  test.each(sessions)('$page, commands', async ({ steps }) => {
+    const project = newProject();
+    const env = { ...plainEnvironment, PATH: [project, process.env['PATH']].join(delimiter) };
+    await new Reader({ directory: project, scratchPath: project, env }).follow(steps);
+  });
+
+  // openings.test.ts runs the pages whose steps have not changed.
+  const currentOpenings = openingsOf(repositoryPath);
+  for (const [page, released] of openingsOf(root)) {
+    const current = currentOpenings.get(page) ?? [];
+    const steps = withCurrentOutput(released, current);
+    if (!isDeepStrictEqual(steps, current)) test(`the examples of ${page}`, () => followOpening(page, steps));
+  }
+});

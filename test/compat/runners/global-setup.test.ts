@@ -2,10 +2,10 @@
 import { cpSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
+import { runOnLoopback } from '../../support/loopback.ts';
 import { repositoryPath, run, runOrThrow, startProcess, temporaryFolder } from '../../support/processes.ts';
 import { prepareNamespaces } from '../../support/toolchain.ts';
 import { until } from '../../support/until.ts';
-import { runOnLoopback } from '../released/loopback.ts';
 
 type Runner = keyof typeof RUNNERS;
 

@@ -7,6 +7,7 @@ import { delimiter, dirname, join } from 'node:path';
 import { stripVTControlCharacters } from 'node:util';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { ottlaMainPath } from '../../support/clusters/brokers.ts';
+import { runOnLoopback, TIMEOUT_MS } from '../../support/loopback.ts';
 import { stepsOf } from '../../support/page-steps.ts';
 import { repositoryPath, temporaryFolder } from '../../support/processes.ts';
 import {
@@ -18,7 +19,6 @@ import {
   suiteTitle,
   toolsOf,
 } from '../../support/toolchain.ts';
-import { runOnLoopback, TIMEOUT_MS } from '../released/loopback.ts';
 
 const here = import.meta.dirname;
 const read = (...path: string[]) => readFileSync(join(...path), 'utf8');

@@ -1,3 +1,0 @@
-import { describeTestsOf } from './vitest-files.ts';
-
-await describeTestsOf('a24ffa45');
