@@ -1,7 +1,7 @@
 /** Generates the data types and the plain methods of the Go module. */
 import { readdirSync, readFileSync } from 'node:fs';
-import { brokerMethods, kafkaMethods } from './go/methods.ts';
-import { HAND_WRITTEN } from './go/released.ts';
+import { brokerMethod, kafkaMethods } from './go/methods.ts';
+import { HAND_WRITTEN } from './go/names.ts';
 import { sourceFile } from './go/syntax.ts';
 import { GoTypes } from './go/types.ts';
 import type { Api, Files } from './model.ts';
@@ -16,7 +16,7 @@ export function goFiles(api: Api): Files {
     .join('\n');
   const types = new GoTypes(api, handWritten);
   const plain = api.operations.filter(({ name }) => !HAND_WRITTEN.includes(name));
-  const methods = plain.flatMap((operation) => brokerMethods(operation, types));
+  const methods = plain.map((operation) => brokerMethod(operation, types));
   return {
     [`${FOLDER}/constants_gen.go`]: sourceFile(types.constants()),
     [`${FOLDER}/types_gen.go`]: sourceFile([...types.structs.values()]),

@@ -38,7 +38,7 @@ const PYTHON_ENCODED: Record<string, [annotation: string, encoder: string]> = {
   users: ['Mapping[str, str]', 'encode_users'],
   acls: ['AclRules', 'None if acls is None else encode_acls'],
 };
-/** These were released without a parameter. A new boolean takes one, so that it can overrule a project file. */
+/** These only turn a feature on. Any other boolean takes a parameter, so that it can overrule a project file. */
 const GO_SWITCHES: Record<string, string> = {
   tls: 'TLS',
   kerberos: 'Kerberos',

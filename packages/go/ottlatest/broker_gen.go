@@ -80,12 +80,7 @@ func (b *Broker) DeleteSubject(ctx context.Context, subject string, options Dele
 }
 
 // SchemaExample: Make an example value for a subject.
-func (b *Broker) SchemaExample(ctx context.Context, subject string) (SchemaExample, error) {
-	return fetch[SchemaExample](ctx, b, get("schemas", subject, "example"))
-}
-
-// SchemaExampleWith is like [Broker.SchemaExample], with options.
-func (b *Broker) SchemaExampleWith(ctx context.Context, subject string, options SchemaExampleOptions) (SchemaExample, error) {
+func (b *Broker) SchemaExample(ctx context.Context, subject string, options SchemaExampleOptions) (SchemaExample, error) {
 	return fetch[SchemaExample](ctx, b, get("schemas", subject, "example").withQuery(query{
 		"message": options.Message,
 	}))
@@ -190,13 +185,13 @@ func (b *Broker) CheckACL(ctx context.Context, q ACLQuery) (ACLDecision, error) 
 	return fetch[ACLDecision](ctx, b, get("acls", "check").withQuery(query{
 		"principal":       q.Principal,
 		"operation":       q.Operation,
+		"host":            q.Host,
 		"topic":           q.Topic,
 		"group":           q.Group,
 		"transactionalId": q.TransactionalID,
 		"cluster":         q.Cluster,
 		"resourceType":    q.ResourceType,
 		"resourceName":    q.ResourceName,
-		"host":            q.Host,
 	}))
 }
 
@@ -321,24 +316,14 @@ func (b *Broker) FinishCrash(ctx context.Context, id string, number int) error {
 }
 
 // Advice lists what is risky in how the clients behave.
-func (b *Broker) Advice(ctx context.Context) ([]Advice, error) {
-	return fetch[[]Advice](ctx, b, get("advice"))
-}
-
-// AdviceWith is like [Broker.Advice], with options.
-func (b *Broker) AdviceWith(ctx context.Context, options AdviceOptions) ([]Advice, error) {
+func (b *Broker) Advice(ctx context.Context, options AdviceOptions) ([]Advice, error) {
 	return fetch[[]Advice](ctx, b, get("advice").withQuery(query{
 		"shortcuts": options.Shortcuts,
 	}))
 }
 
 // Explain: Explain why consumers get no records.
-func (b *Broker) Explain(ctx context.Context) (Explanation, error) {
-	return fetch[Explanation](ctx, b, get("explain"))
-}
-
-// ExplainWith is like [Broker.Explain], with options.
-func (b *Broker) ExplainWith(ctx context.Context, options ExplainOptions) (Explanation, error) {
+func (b *Broker) Explain(ctx context.Context, options ExplainOptions) (Explanation, error) {
 	return fetch[Explanation](ctx, b, get("explain").withQuery(query{
 		"group":    options.Group,
 		"relevant": options.Relevant,

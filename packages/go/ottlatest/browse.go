@@ -60,6 +60,8 @@ type PageOptions struct {
 	OldestFirst bool `json:"-"`
 	// ExpandAny gives a Protobuf Any its JSON form if any subject declares its type.
 	ExpandAny bool `json:"expandAny,omitempty"`
+	// Columns holds up to 10 expressions, such as value.total, to evaluate for each record. An export has none.
+	Columns []string `json:"columns,omitempty"`
 	// FormatTimes, with Decode, shows Avro's dates and times as ISO 8601 text. Filter, Search and exports keep the numbers.
 	FormatTimes bool `json:"formatTimes,omitempty"`
 }
@@ -73,10 +75,9 @@ type ExportOptions struct {
 
 type pageJSON struct {
 	PageOptions
-	Timestamp *int64   `json:"timestamp,omitempty"`
-	Encoding  string   `json:"encoding,omitempty"`
-	Order     string   `json:"order,omitempty"`
-	Columns   []string `json:"columns,omitempty"`
+	Timestamp *int64 `json:"timestamp,omitempty"`
+	Encoding  string `json:"encoding,omitempty"`
+	Order     string `json:"order,omitempty"`
 }
 
 func (o PageOptions) body() pageJSON {
@@ -89,20 +90,13 @@ func (o PageOptions) body() pageJSON {
 
 // BrowseRecords pages through a topic, or searches it.
 func (b *Broker) BrowseRecords(ctx context.Context, topic string, options PageOptions) (RecordPage, error) {
-	return b.BrowseColumns(ctx, topic, options)
-}
-
-// BrowseColumns is like [Broker.BrowseRecords], and evaluates up to 10 expressions, such as value.total, for each record.
-func (b *Broker) BrowseColumns(ctx context.Context, topic string, options PageOptions, columns ...string) (RecordPage, error) {
-	body := options.body()
-	body.Columns = columns
-	return fetch[RecordPage](ctx, b, post("topics", topic, "browse").withBody(body))
+	return fetch[RecordPage](ctx, b, post("topics", topic, "browse").withBody(options.body()))
 }
 
 // ExportRecords returns a page of records in the format of a seed file.
 func (b *Broker) ExportRecords(ctx context.Context, topic string, options ExportOptions) (ExportPage, error) {
 	body := options.body()
-	body.FormatTimes = false
+	body.Columns, body.FormatTimes = nil, false
 	if options.Base64 {
 		body.Encoding = "base64"
 	}

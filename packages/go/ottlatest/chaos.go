@@ -15,9 +15,9 @@ type ChaosOptions struct {
 	Topic     string         `json:"topic,omitempty"`
 	Kinds     []ChaosKind    `json:"kinds,omitempty"`
 	Intensity ChaosIntensity `json:"intensity,omitempty"`
-	// Experiments runs only these, in this order, and no random faults, as in &[]string{"commit-overtakes-output"}.
-	// An empty list only measures the commit interval.
-	Experiments *[]string `json:"experiments,omitempty"`
+	// Experiments runs only these, in this order, and no random faults, as in []string{"commit-overtakes-output"}.
+	// An empty slice that is not nil only measures the commit interval.
+	Experiments []string `json:"-"`
 	// Crash kills the application without a clean shutdown, and starts it again. [Kafka.Chaos] calls it on another
 	// goroutine. An error ends the run and fails the test.
 	Crash func(CrashMoment) error `json:"-"`
@@ -38,7 +38,15 @@ func (b *Broker) StartChaos(ctx context.Context, options ChaosOptions) (ChaosRep
 	if options.Crash != nil {
 		return ChaosReport{}, newError(CodeInvalidArgument, nil, "StartChaos does not call Crash. Use Kafka.Chaos, or ManualCrashes.")
 	}
-	return fetch[ChaosReport](ctx, b, post("chaos").withBody(options))
+	// Without the pointer, omitempty would also leave out an empty slice.
+	body := struct {
+		ChaosOptions
+		Experiments *[]string `json:"experiments,omitempty"`
+	}{ChaosOptions: options}
+	if options.Experiments != nil {
+		body.Experiments = &options.Experiments
+	}
+	return fetch[ChaosReport](ctx, b, post("chaos").withBody(body))
 }
 
 // StopChaos ends a run, and returns when no fault is in force and no crash is in progress.

@@ -57,6 +57,17 @@ func TestChaosEndsWithItsTest(t *testing.T) {
 	equal(t, chaos.Stop().FaultCount, 0)
 }
 
+func TestExperimentsAreChosenUnlessTheSliceIsNil(t *testing.T) {
+	kafka := useShared(t)
+	planned := func(names []string) int {
+		options := ChaosOptions{Experiments: names, Crash: func(CrashMoment) error { return nil }}
+		return len(kafka.Chaos(options).Stop().Experiments)
+	}
+	equal(t, planned([]string{"commit-overtakes-output"}), 1)
+	equal(t, planned([]string{}), 0)
+	equal(t, planned(nil) > 0, true)
+}
+
 func TestVerifyDelivery(t *testing.T) {
 	kafka := useShared(t)
 	kafka.Produce("orders", NewRecord{Key: "a", Value: `{"id":1}`}, NewRecord{Key: "b", Value: `{"id":2}`})

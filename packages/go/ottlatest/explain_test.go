@@ -13,10 +13,10 @@ func TestExplainReturnsTheFindingsOfAGroup(t *testing.T) {
 	for _, group := range []string{"crm", "other"} {
 		kafka.SeekGroup(group, SeekOptions{To: Earliest(), Topic: "prices"})
 	}
-	findings := kafka.ExplainWith(ExplainOptions{Group: "crm"}).Findings
+	findings := kafka.Explain(ExplainOptions{Group: "crm"}).Findings
 	equal(t, len(findings), 1)
 	equal(t, findings[0].Cause, "no-members")
-	contains(t, kafka.Explain().Text, findings[0].Message, `"other"`)
+	contains(t, kafka.Explain(ExplainOptions{}).Text, findings[0].Message, `"other"`)
 }
 
 func TestAFailedTestLogsFindingsOnlyIfTheyAreAvailable(t *testing.T) {
@@ -61,7 +61,7 @@ func TestAFailedTestWithoutAResetLogsOnlyItsOwnEvents(t *testing.T) {
 	equal(t, strings.Contains(string(output), "other-topic"), false)
 }
 
-func TestAFailedTestLogsTheRelevantFindingsOrThoseOfAnOlderBroker(t *testing.T) {
+func TestAFailedTestLogsOnlyTheRelevantFindings(t *testing.T) {
 	if isChild() {
 		broker := must(Launch(ctx, Topic("prices", 1, Seed(NewRecord{Value: 4}))))
 		defer broker.Stop()
@@ -73,19 +73,10 @@ func TestAFailedTestLogsTheRelevantFindingsOrThoseOfAnOlderBroker(t *testing.T) 
 			kafka.SeekGroup("crm", SeekOptions{To: Earliest(), Topic: "prices"})
 			t.Fail()
 		})
-		older := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-			if r.URL.RawQuery != "" {
-				w.WriteHeader(http.StatusBadRequest)
-				return
-			}
-			_, _ = w.Write([]byte(`{"text": "All findings."}`))
-		}))
-		defer older.Close()
-		(&Broker{ready: readyLine{ControlURL: older.URL}, client: older.Client()}).logFindings(t)
 		return
 	}
 	t.Parallel()
 	output, _ := asChild(t).CombinedOutput()
-	contains(t, string(output), `Problem: Group "crm"`, "All findings.")
+	contains(t, string(output), `Problem: Group "crm"`)
 	equal(t, strings.Count(string(output), "committed everything"), 0)
 }

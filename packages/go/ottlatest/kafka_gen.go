@@ -44,17 +44,9 @@ func (k *Kafka) DeleteSubject(subject string, options DeleteSubjectOptions) {
 }
 
 // SchemaExample: Make an example value for a subject.
-func (k *Kafka) SchemaExample(subject string) SchemaExample {
+func (k *Kafka) SchemaExample(subject string, options SchemaExampleOptions) SchemaExample {
 	k.t.Helper()
-	result, err := k.broker.SchemaExample(context.Background(), subject)
-	k.check(err)
-	return result
-}
-
-// SchemaExampleWith is like [Broker.SchemaExample], with options.
-func (k *Kafka) SchemaExampleWith(subject string, options SchemaExampleOptions) SchemaExample {
-	k.t.Helper()
-	result, err := k.broker.SchemaExampleWith(context.Background(), subject, options)
+	result, err := k.broker.SchemaExample(context.Background(), subject, options)
 	k.check(err)
 	return result
 }
@@ -242,33 +234,17 @@ func (k *Kafka) VerifyFaults() {
 }
 
 // Advice lists what is risky in how the clients behave.
-func (k *Kafka) Advice() []Advice {
+func (k *Kafka) Advice(options AdviceOptions) []Advice {
 	k.t.Helper()
-	result, err := k.broker.Advice(context.Background())
-	k.check(err)
-	return result
-}
-
-// AdviceWith is like [Broker.Advice], with options.
-func (k *Kafka) AdviceWith(options AdviceOptions) []Advice {
-	k.t.Helper()
-	result, err := k.broker.AdviceWith(context.Background(), options)
+	result, err := k.broker.Advice(context.Background(), options)
 	k.check(err)
 	return result
 }
 
 // Explain: Explain why consumers get no records.
-func (k *Kafka) Explain() Explanation {
+func (k *Kafka) Explain(options ExplainOptions) Explanation {
 	k.t.Helper()
-	result, err := k.broker.Explain(context.Background())
-	k.check(err)
-	return result
-}
-
-// ExplainWith is like [Broker.Explain], with options.
-func (k *Kafka) ExplainWith(options ExplainOptions) Explanation {
-	k.t.Helper()
-	result, err := k.broker.ExplainWith(context.Background(), options)
+	result, err := k.broker.Explain(context.Background(), options)
 	k.check(err)
 	return result
 }

@@ -111,7 +111,7 @@ func (p *process) awaitReady(ctx context.Context, options []byte, timeout time.D
 	case line = <-p.started:
 	case <-p.exited:
 		if len(p.started) == 0 {
-			const format = "%s ended (%v) before it was ready. Unless its log names another cause, it is not Ottla, or is too old to have --managed. %s"
+			const format = "%s ended (%v) before it was ready. Unless its log names another cause, it is not Ottla. %s"
 			return nil, newError(CodeStartFailed, nil, format, path, p.command.ProcessState, installAdvice).withLog(p.log)
 		}
 		line = <-p.started

@@ -113,7 +113,7 @@ func TestACommandThatIsNotThisOttla(t *testing.T) {
 		body  string
 		parts []string
 	}{
-		"too old":        {`echo "error: unknown option '$1'" >&2; exit 2`, []string{"exit status 2", "too old", "unknown option '--managed'"}},
+		"unknown flag":   {`echo "error: unknown option '$1'" >&2; exit 2`, []string{"exit status 2", "not Ottla", "unknown option '--managed'"}},
 		"silent":         {`exit 0`, []string{"exit status 0", "not Ottla"}},
 		"other output":   {`printf '{"event":1}\nno line feed'`, []string{"not Ottla", "no line feed"}},
 		"later protocol": {`echo '{"event":"ready","protocol":2,"version":"9.0.0"}'; cat >/dev/null`, []string{"Ottla 9.0.0", "protocol 2", "same release"}},

@@ -126,12 +126,7 @@ func (b *Broker) logFindings(t testing.TB) {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(context.Background(), explainTimeout)
 	defer cancel()
-	relevant := true
-	explanation, err := b.ExplainWith(ctx, ExplainOptions{Relevant: &relevant})
-	if err != nil {
-		// An older broker refuses the option.
-		explanation, err = b.Explain(ctx)
-	}
+	explanation, err := b.Explain(ctx, ExplainOptions{Relevant: Ptr(true)})
 	if err == nil && explanation.Text != "" {
 		t.Logf("Ottla's findings:\n%s", explanation.Text)
 	} else if err != nil && ctx.Err() != nil {

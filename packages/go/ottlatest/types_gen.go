@@ -151,6 +151,9 @@ type CopyOptions struct {
 	To string `json:"to"`
 	// Filter is a CEL expression that a record must match, such as value.total > 10 && headers.source == "test".
 	Filter string `json:"filter,omitempty"`
+	// ExpandAny gives a Protobuf Any its JSON form if any subject declares its type, even one that the schema does not
+	// import.
+	ExpandAny bool `json:"expandAny,omitempty"`
 	// Search: Plain text that a key, a value or a header must contain, in upper or lower case.
 	Search string `json:"search,omitempty"`
 	// Partition reads only this partition.
@@ -167,15 +170,12 @@ type CopyOptions struct {
 	Max int `json:"max,omitempty"`
 	// KeepPartitions says whether each record keeps its partition. By default, its key chooses one.
 	KeepPartitions bool `json:"keepPartitions,omitempty"`
+	// Partitioner is as in [ProduceOptions].
+	Partitioner string `json:"partitioner,omitempty"`
 	// KeepTimestamps says whether each record keeps its timestamp. By default, it gets the current time.
 	KeepTimestamps bool `json:"keepTimestamps,omitempty"`
 	// DryRun says whether to count the records without writing them.
 	DryRun bool `json:"dryRun,omitempty"`
-	// Partitioner is as in [ProduceOptions].
-	Partitioner string `json:"partitioner,omitempty"`
-	// ExpandAny gives a Protobuf Any its JSON form if any subject declares its type, even one that the schema does not
-	// import.
-	ExpandAny bool `json:"expandAny,omitempty"`
 }
 
 // CopyResult holds the counts of a copy.
@@ -294,28 +294,28 @@ type RecordPage struct {
 
 // TailOptions selects the records after a position.
 type TailOptions struct {
-	// Position comes from the first page or from the previous call, whose Partition, Search and Filter must be repeated.
-	Position string `json:"position"`
 	// Partition reads only this partition.
 	Partition *int `json:"partition,omitempty"`
 	// Search: Plain text that a key, a value or a header must contain, in upper or lower case.
 	Search string `json:"search,omitempty"`
-	// Limit is the most records to return. Defaults to 50.
-	Limit int `json:"limit,omitempty"`
-	// Open: Records of open transactions. The response lists those whose transaction has ended.
-	Open []RecordAddress `json:"open,omitempty"`
-	// Decode decodes the keys and values that name a registered schema. Search then also matches their decoded text.
-	Decode bool `json:"decode,omitempty"`
 	// Filter is a CEL expression that a record must match, such as value.total > 10 && headers.source == "test".
 	Filter string `json:"filter,omitempty"`
-	// Columns holds up to 10 expressions, such as value.customer.name, to evaluate for each record.
-	Columns []string `json:"columns,omitempty"`
+	// Limit is the most records to return. Defaults to 50.
+	Limit int `json:"limit,omitempty"`
+	// Decode decodes the keys and values that name a registered schema. Search then also matches their decoded text.
+	Decode bool `json:"decode,omitempty"`
 	// ExpandAny gives a Protobuf Any its JSON form if any subject declares its type, even one that the schema does not
 	// import.
 	ExpandAny bool `json:"expandAny,omitempty"`
+	// Columns holds up to 10 expressions, such as value.customer.name, to evaluate for each record.
+	Columns []string `json:"columns,omitempty"`
 	// FormatTimes: With decode, shows Avro's dates and times as ISO 8601 text. A filter and a search still see their
 	// numbers.
 	FormatTimes bool `json:"formatTimes,omitempty"`
+	// Position comes from the first page or from the previous call, whose Partition, Search and Filter must be repeated.
+	Position string `json:"position"`
+	// Open: Records of open transactions. The response lists those whose transaction has ended.
+	Open []RecordAddress `json:"open,omitempty"`
 }
 
 // RecordTail holds the newest records after a position, newest first.
@@ -334,10 +334,10 @@ type RecordTail struct {
 	// it.
 	Starts []RecordAddress `json:"starts"`
 	// Settled is the records of open whose transaction has ended.
-	Settled     []SettledRecord `json:"settled"`
-	Unavailable []int           `json:"unavailable"`
+	Settled []SettledRecord `json:"settled"`
 	// Failures: With filter, the records of this call on which it failed.
-	Failures FilterFailures `json:"failures"`
+	Failures    FilterFailures `json:"failures"`
+	Unavailable []int          `json:"unavailable"`
 }
 
 // RecordAddress identifies a record within a topic.
@@ -532,15 +532,15 @@ type Condition struct {
 	Topic string `json:"topic,omitempty"`
 	// Leaders also waits until every partition of the topic has a live leader.
 	Leaders bool `json:"leaders,omitempty"`
-	// Timeout defaults to the [WaitTimeout] option.
-	Timeout time.Duration `json:"-"`
 	// Filter is an expression that a committed record of the topic must match, such as value.total > 10.
 	Filter string `json:"filter,omitempty"`
-	// AtLeast waits until the topic has this many committed records, or matches of filter.
-	AtLeast int `json:"atLeast,omitempty"`
 	// ExpandAny gives a Protobuf Any its JSON form if any subject declares its type, even one that the schema does not
 	// import.
 	ExpandAny bool `json:"expandAny,omitempty"`
+	// AtLeast waits until the topic has this many committed records, or matches of filter.
+	AtLeast int `json:"atLeast,omitempty"`
+	// Timeout defaults to the [WaitTimeout] option.
+	Timeout time.Duration `json:"-"`
 }
 
 // ClusterStatus describes the brokers and the controllers.
@@ -554,12 +554,12 @@ type ClusterStatus struct {
 	// Ephemeral: advance works only in an ephemeral cluster.
 	Ephemeral    bool `json:"ephemeral"`
 	ResetEnabled bool `json:"resetEnabled"`
+	// KDCEnabled says whether the cluster has a test KDC, which may be stopped.
+	KDCEnabled bool `json:"kdcEnabled"`
 	// MayAlter says whether the caller has Alter on the cluster, which faults, advance, snapshots and reset need.
 	MayAlter bool `json:"mayAlter"`
 	// EmulatedRelease is the release of Apache Kafka that the brokers emulate, such as 3.9, or nil if there is none.
 	EmulatedRelease *string `json:"emulatedRelease"`
-	// KDCEnabled says whether the cluster has a test KDC, which may be stopped.
-	KDCEnabled bool `json:"kdcEnabled"`
 }
 
 // BrokerStatus describes a registered broker.
@@ -681,14 +681,20 @@ type ACLBinding struct {
 type ACLRule struct {
 	// Principal is a principal such as User:bob. A name without a type is that of a user.
 	Principal string `json:"principal"`
-	// Producer stands for Write, Describe and Create on Topic, and Write and Describe on TransactionalID if that is set.
-	Producer bool `json:"producer,omitempty"`
-	// Consumer stands for Read and Describe on Topic, and Read on Group.
-	Consumer bool `json:"consumer,omitempty"`
+	// Host is the client's IP address, a CIDR range, or * for any, which is the default.
+	Host string `json:"host,omitempty"`
+	// Permission defaults to [Allow].
+	Permission Permission `json:"permission,omitempty"`
+	// PatternType defaults to [Literal].
+	PatternType PatternType `json:"patternType,omitempty"`
 	// Operation is an operation on each of the resources.
 	Operation Operation `json:"operation,omitempty"`
 	// Operations: Operations on each of the resources.
 	Operations []Operation `json:"operations,omitempty"`
+	// Producer stands for Write, Describe and Create on Topic, and Write and Describe on TransactionalID if that is set.
+	Producer bool `json:"producer,omitempty"`
+	// Consumer stands for Read and Describe on Topic, and Read on Group.
+	Consumer bool `json:"consumer,omitempty"`
 	// Topic is short for a ResourceType with a ResourceName, as are Group, TransactionalID and Cluster.
 	Topic string `json:"topic,omitempty"`
 	// Group is the ID of a group.
@@ -701,12 +707,6 @@ type ACLRule struct {
 	ResourceType ResourceType `json:"resourceType,omitempty"`
 	// ResourceName is the name of a resource of any type.
 	ResourceName string `json:"resourceName,omitempty"`
-	// PatternType defaults to [Literal].
-	PatternType PatternType `json:"patternType,omitempty"`
-	// Permission defaults to [Allow].
-	Permission Permission `json:"permission,omitempty"`
-	// Host is the client's IP address, a CIDR range, or * for any, which is the default.
-	Host string `json:"host,omitempty"`
 }
 
 // ACLFilter selects the ACLs of a principal, or those that apply to one resource, also through a prefix or a wildcard.
@@ -734,6 +734,8 @@ type ACLQuery struct {
 	Principal string
 	// Operation is the operation to check.
 	Operation Operation
+	// Host is the client's IP address. Defaults to 127.0.0.1.
+	Host string
 	// Topic is the name of a topic.
 	Topic string
 	// Group is the ID of a group.
@@ -746,8 +748,6 @@ type ACLQuery struct {
 	ResourceType ResourceType
 	// ResourceName is the name of a resource of any type.
 	ResourceName string
-	// Host is the client's IP address. Defaults to 127.0.0.1.
-	Host string
 }
 
 // ACLDecision says whether an operation is allowed, and why.
@@ -1021,11 +1021,11 @@ type ResetOptions struct {
 	Snapshot string `json:"snapshot,omitempty"`
 	// DeleteTopics deletes newer topics. By default they are emptied, which is safe for connected consumers.
 	DeleteTopics bool `json:"deleteTopics,omitempty"`
+	// Schemas also restores the subjects of the schema registry, which a reset otherwise leaves alone.
+	Schemas bool `json:"schemas,omitempty"`
 	// KeepTopics is the topics to leave alone, with their configs and committed offsets. _schemas and the registry's topic
 	// always are.
 	KeepTopics []string `json:"keepTopics,omitempty"`
-	// Schemas also restores the subjects of the schema registry, which a reset otherwise leaves alone.
-	Schemas bool `json:"schemas,omitempty"`
 }
 
 // ClientList holds the connected Kafka clients.
@@ -1113,16 +1113,16 @@ type EventPage struct {
 // may change. Fields that do not apply are empty.
 type Event struct {
 	// ID identifies the event. If it is repeated, it is returned again with the same ID and a higher count.
-	ID   string    `json:"id"`
+	ID string `json:"id"`
+	// Time is the time of the latest occurrence.
+	Time time.Time `json:"-"`
 	Kind EventKind `json:"kind"`
 	// Message is one sentence that says what happened and why. It contains no control characters.
 	Message string `json:"message"`
 	// Count is the number of occurrences. It is above 1 if a client retried.
 	Count int `json:"count"`
 	// FirstTime is the time of the first occurrence.
-	FirstTime time.Time `json:"-"`
-	// Time is the time of the latest occurrence.
-	Time            time.Time `json:"-"`
+	FirstTime       time.Time `json:"-"`
 	NodeID          int       `json:"nodeId"`
 	Topic           string    `json:"topic"`
 	Group           string    `json:"group"`
@@ -1141,12 +1141,12 @@ func (v *Event) UnmarshalJSON(data []byte) error {
 	type fields Event
 	decoded := struct {
 		*fields
-		FirstTime *int64 `json:"firstTime"`
 		Time      *int64 `json:"time"`
+		FirstTime *int64 `json:"firstTime"`
 	}{fields: (*fields)(v)}
 	err := json.Unmarshal(data, &decoded)
-	v.FirstTime = timeOrZero(decoded.FirstTime)
 	v.Time = timeOrZero(decoded.Time)
+	v.FirstTime = timeOrZero(decoded.FirstTime)
 	return err
 }
 
@@ -1158,13 +1158,13 @@ type SchemaExample struct {
 	Problem string `json:"problem"`
 }
 
-// SchemaExampleOptions holds the options of [Broker.SchemaExampleWith].
+// SchemaExampleOptions holds the options of [Broker.SchemaExample].
 type SchemaExampleOptions struct {
 	// Message is the Protobuf message. Defaults to the first one.
 	Message string
 }
 
-// AdviceOptions holds the options of [Broker.AdviceWith].
+// AdviceOptions holds the options of [Broker.Advice].
 type AdviceOptions struct {
 	// Shortcuts says whether to also list the calls that fail on Apache Kafka, and succeeded only because of a shortcut.
 	Shortcuts *bool
@@ -1238,7 +1238,7 @@ type Explanation struct {
 	EmptyAutoCreatedTopics []string `json:"emptyAutoCreatedTopics"`
 }
 
-// ExplainOptions holds the options of [Broker.ExplainWith].
+// ExplainOptions holds the options of [Broker.Explain].
 type ExplainOptions struct {
 	// Group defaults to every group that the caller may describe.
 	Group string

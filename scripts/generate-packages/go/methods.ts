@@ -1,6 +1,6 @@
 /** The methods of `Broker`, and those of `Kafka` that call them and fail the test on an error. */
 import type { Operation } from '../model.ts';
-import { BROKER_ONLY, SIGNATURES, STRUCTS } from './released.ts';
+import { BROKER_ONLY, SIGNATURES, STRUCTS } from './names.ts';
 import { aligned, comment, exported, sentence, tag } from './syntax.ts';
 import { type GoField, type GoTypes, isTime } from './types.ts';
 
@@ -14,37 +14,33 @@ type Argument = GoField;
 type Options = { name: string; type: string; fields: readonly GoField[] };
 type Method = { name: string; positional: readonly Argument[]; options: Options | undefined; result: string };
 
-export function brokerMethods(operation: Operation, types: GoTypes): string[] {
-  const [, released, list = '', ownResult] = /(\w+)\((.*)\) ?(.*)/.exec(SIGNATURES[operation.name] ?? '') ?? [];
-  const name = released ?? exported(operation.name);
+export function brokerMethod(operation: Operation, types: GoTypes): string {
+  const [, ownName, list = '', ownResult] = /(\w+)\((.*)\) ?(.*)/.exec(SIGNATURES[operation.name] ?? '') ?? [];
+  const name = ownName ?? exported(operation.name);
   const result = ownResult || (operation.output ? types.typeOf(operation.output) : '');
   const required = operation.inputs.filter((input) => input.required);
   const positional: Argument[] = [];
   let options: Options | undefined;
   for (const [, goName = '', goType = ''] of list.matchAll(/(\w+) ([^,]+)/g)) {
     const input = required[positional.length] ?? operation.inputs[positional.length];
-    if (goType in STRUCTS) options = { name: goName, type: goType, fields: types.releasedFields(goType) };
+    if (goType in STRUCTS) options = { name: goName, type: goType, fields: types.fieldsOf(goType) };
     else if (input !== undefined) positional.push({ ...input, goName, goType });
   }
-  for (const input of released === undefined ? required : []) {
+  for (const input of ownName === undefined ? required : []) {
     const field = types.field(name, input, 'options');
     const goName = field.goName.replace(/^[A-Z]+?(?=[A-Z][a-z]{2}|[^A-Z]|$)/, (start) => start.toLowerCase());
     positional.push({ ...field, goName: RESERVED.includes(goName) ? `${goName}Value` : goName });
   }
-  const summary = sentence(name, `${operation.summary}.`);
-  const plain = method(operation, { name, positional, options, result }, summary);
   const rest = operation.inputs.filter((input) => !positional.some((each) => each.name === input.name));
-  if (rest.every((input) => options?.fields.some((each) => each.name === input.name))) return [plain];
-
-  // A signature cannot grow, so the inputs for which it has no place come through a second method.
-  const type = types.unusedName(`${name}Options`);
-  const fields = rest.map((input) => types.field(type, input, 'options'));
-  types.declare(type, fields, 'options', `${type} holds the options of [Broker.${name}With].`);
-  const extended = { name: `${name}With`, positional, options: { name: 'options', type, fields }, result };
-  return [plain, method(operation, extended, `${name}With is like [Broker.${name}], with options.`)];
+  if (options === undefined && rest.length > 0) {
+    const type = types.unusedName(`${name}Options`);
+    options = { name: 'options', type, fields: rest.map((input) => types.field(type, input, 'options')) };
+    types.declare(type, options.fields, 'options', `${type} holds the options of [Broker.${name}].`);
+  }
+  return method(operation, { name, positional, options, result });
 }
 
-function method(operation: Operation, { name, positional, options, result }: Method, description: string): string {
+function method(operation: Operation, { name, positional, options, result }: Method): string {
   const optional = options?.fields.map((field) => ({ ...field, goName: `${options.name}.${field.goName}` })) ?? [];
   const all = [...positional, ...optional];
   const segments = operation.path.split('/').slice(1);
@@ -84,7 +80,7 @@ function method(operation: Operation, { name, positional, options, result }: Met
   const parameters = ['ctx context.Context', ...positional.map(({ goName, goType }) => `${goName} ${goType}`)];
   if (options !== undefined) parameters.push(`${options.name} ${options.type}`);
   return [
-    ...comment(`Broker.${name}`, description),
+    ...comment(`Broker.${name}`, sentence(name, `${operation.summary}.`)),
     `func (b *Broker) ${name}(${parameters.join(', ')}) ${result ? `(${result}, error)` : 'error'} {`,
     ...lines,
     `\treturn ${result ? `fetch[${result}](ctx, b` : 'b.run(ctx'}, ${call})`,

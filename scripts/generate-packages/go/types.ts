@@ -1,6 +1,6 @@
 /** Go's structs and constants. */
 import { type Api, type Field, type Type, typesIn } from '../model.ts';
-import { EMBEDDED, ENUMS, FIELD_NAMES, FIELD_ORDER, FIELD_TYPES, FLAGS, STRUCTS } from './released.ts';
+import { EMBEDDED, ENUMS, FIELD_NAMES, FIELD_TYPES, FLAGS, STRUCTS } from './names.ts';
 import { aligned, comment, exported, sentence, tag } from './syntax.ts';
 
 /** A method converts the times in its `options`, but it sends an `input` within them as it is. */
@@ -27,17 +27,14 @@ export class GoTypes {
       if (type?.kind === 'object') this.#names.set(type.name, name);
     }
     for (const name of Object.keys(STRUCTS))
-      if (!this.#isHandWritten(name)) this.declare(name, this.releasedFields(name), roleAt(STRUCTS[name] ?? ''), '');
+      if (!this.#isHandWritten(name)) this.declare(name, this.fieldsOf(name), roleAt(STRUCTS[name] ?? ''), '');
   }
 
-  releasedFields(name: string): GoField[] {
+  fieldsOf(name: string): GoField[] {
     const place = STRUCTS[name] ?? '';
     const inherited = EMBEDDED[name] === undefined ? [] : this.#fieldNames(EMBEDDED[name]);
-    const order = FIELD_ORDER[name]?.split(' ') ?? [];
-    const rank = (field: Field): number => (order.includes(field.name) ? order.indexOf(field.name) : order.length);
     return this.#at(place)
       .fields.filter((field) => !inherited.includes(field.name) && FIELD_TYPES[name]?.[field.name] !== '')
-      .sort((a, b) => rank(a) - rank(b))
       .map((field) => this.field(name, field, roleAt(place)));
   }
 
@@ -128,7 +125,7 @@ export class GoTypes {
 
   #at(place: string): { type: Type | undefined; fields: readonly Field[] } {
     const enter = (type: Type | undefined): { type: Type | undefined; fields: readonly Field[] } => {
-      if (type === undefined) throw new Error(`go/released.ts names "${place}", which the control API does not have.`);
+      if (type === undefined) throw new Error(`go/names.ts names "${place}", which the control API does not have.`);
       if (type.kind === 'list') return enter(type.of);
       if (type.kind === 'union') return enter(type.options[0]);
       return { type, fields: (type.kind === 'object' && this.#api.types.get(type.name)?.fields) || [] };

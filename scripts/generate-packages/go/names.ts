@@ -1,5 +1,5 @@
 /**
- * The names and shapes that the Go module has released. What is new gets its name and shape from the control API.
+ * Where Go's names and shapes differ from those that the generator takes from the control API.
  *
  * A type is identified by its place: `listAcls` is the result of that operation, `addAcls()` is its input, and
  * `addAcls().acls` is a field of that input.
@@ -13,11 +13,11 @@ export const HAND_WRITTEN = `createTopic addPartitions trimTopic records produce
   verifyDelivery advance changeKdc`.split(/\s+/);
 
 /** The methods that `Kafka` leaves out, because they are rare in tests or belong to a handle. */
-export const BROKER_ONLY = `BrowseRecords BrowseColumns TailRecords ExportRecords RecordAt StartChaos
+export const BROKER_ONLY = `BrowseRecords TailRecords ExportRecords RecordAt StartChaos
   ChaosStatus ChaosReport StopChaos WaitForCrash FinishCrash Info AddFault FaultStatus WaitForFault ReleaseFault
   RemoveFault FaultChoices GroupOverviews Snapshots TopicStatistics`.split(/\s+/);
 
-/** By default, a method has the name of its operation, and takes the required inputs. */
+/** By default, a method has the name of its operation, and takes the required inputs and a struct of the others. */
 export const SIGNATURES: Table = {
   index: 'Info()',
   killBroker: 'Kill(nodeID int)',
@@ -183,7 +183,7 @@ export const FIELD_NAMES: Table = {
   'EventFilter.kind': 'Kinds',
 };
 
-/** An empty type leaves the field out. A new list in a comparable struct needs a pointer, such as `*[]string`. */
+/** An empty type leaves the field out. */
 export const FIELD_TYPES: Table<Table> = {
   LoginChange: { sessionLifetimeMs: '*time.Duration', tokenLifetimeMs: '*time.Duration' },
   TopicStatistics: { records: 'int64', bytes: 'int64' },
@@ -222,19 +222,4 @@ export const FIELD_TYPES: Table<Table> = {
   ExportedSnapshot: { content: 'json.RawMessage' },
   EventFilter: { kind: '[]EventKind', since: 'time.Time', limit: 'int' },
   Event: { kind: 'EventKind', details: 'map[string]any' },
-};
-
-/** The fields that come first, because a struct literal without keys depends on the order. */
-export const FIELD_ORDER: Table = {
-  CopyOptions:
-    'to filter search partition startOffset endOffset since until max keepPartitions keepTimestamps dryRun partitioner',
-  TailOptions: 'position partition search limit open decode filter columns',
-  RecordTail: 'records skipped cursor position recreated starts settled unavailable failures',
-  Condition: 'group members lag topic leaders timeoutMs filter atLeast',
-  ClusterStatus: 'brokers controllers activeController ephemeral resetEnabled mayAlter emulatedRelease kdcEnabled',
-  ACLRule:
-    'principal producer consumer operation operations topic group transactionalId cluster resourceType resourceName patternType permission host',
-  ACLQuery: 'principal operation topic group transactionalId cluster resourceType resourceName host',
-  ResetOptions: 'snapshot deleteTopics keepTopics schemas',
-  Event: 'id kind message count firstTime time nodeId topic group transactionalId clientId error setting details',
 };
