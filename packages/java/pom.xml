@@ -74,7 +74,7 @@
           <configuration>
             <doclint>all,-missing</doclint>
             <detectOfflineLinks>false</detectOfflineLinks>
-            <excludePackageNames>dev.ottla.internal:androidx.annotation</excludePackageNames>
+            <excludePackageNames>dev.ottla.internal</excludePackageNames>
             <!-- The jars have only automatic module names. -->
             <legacyMode>true</legacyMode>
           </configuration>

@@ -14,6 +14,15 @@
     <module.name>dev.ottla</module.name>
   </properties>
 
+  <dependencies>
+    <!-- Only compilers read these annotations. The scope is not "provided", because a user's compiler must find them too. -->
+    <dependency>
+      <groupId>org.jspecify</groupId>
+      <artifactId>jspecify</artifactId>
+      <version>1.0.0</version>
+    </dependency>
+  </dependencies>
+
   <!-- `npm run package` adds one profile for each platform, which selects its Node.js artifact. -->
   <profiles/>
 </project>

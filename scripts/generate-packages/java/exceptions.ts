@@ -1,11 +1,9 @@
-/** Where Java's released names differ from those that the generator would choose. A new operation needs no entry. */
+/** Where Java's names differ from those that the generator would choose. A new operation needs no entry. */
 
 export interface Method {
   readonly operation: string;
   /** Replaces the operation's summary. */
   readonly doc?: string;
-  /** The name of the result's type. Unless that is a released record, it is generated as a class with every field. */
-  readonly result?: string;
 }
 
 const of = (operation: string, doc: string): Method => ({ operation, doc });
@@ -45,10 +43,6 @@ export const METHODS: Record<string, Record<string, Method>> = {
   },
   DiagnosisApi: {
     info: of('index', 'Returns the identity of the broker that serves the calls.'),
-    serverDetails: {
-      ...of('index', 'Returns {@link #info()}, and how to run the CLI against this broker.'),
-      result: 'ServerDetails',
-    },
     clientList: of('listClients', 'Returns {@link #clients()}, and whether that list is complete.'),
     eventPage: of('events', 'Returns the events that match, with a cursor that continues after them.'),
   },
@@ -98,10 +92,6 @@ export const METHODS: Record<string, Record<string, Method>> = {
   },
   TopicsApi: {
     topic: of('describeTopic', 'Describes a topic.'),
-    topicActivity: {
-      ...of('topicStatistics', 'Returns {@link #topicStatistics(boolean)}, and when each topic was last written to.'),
-      result: 'TopicActivity',
-    },
     deleteTopic: of('deleteTopic', 'Deletes a topic.'),
     trimTopic: of('trimTopic', 'Deletes the records before an offset or a time.'),
   },
@@ -118,6 +108,7 @@ export const HAND_WRITTEN: Record<string, readonly string[]> = {
   listTopics: ['internal'],
   readRecord: ['maxBytes', 'decode', 'expandAny', 'formatTimes'],
   stopChaos: ['afterFaults', 'timeoutMs'],
+  topicStatistics: ['internal', 'topic'],
   waitForCrash: ['timeoutMs'],
   waitForFault: ['timeoutMs'],
   ...Object.fromEntries(
@@ -187,13 +178,34 @@ export const BUILDERS: Record<string, Builder> = {
   WaitCondition: { of: ['wait'], skip: ['group', 'topic'], notes: { members: 'Each must have its assignment.' } },
 };
 
-/** The released records that are not named after their schemas. */
+/** The results that are not named after their schemas. */
 export const RECORDS: Record<string, string> = { Index: 'ServerInfo', Event: 'KafkaEvent' };
+
+/** The operations whose responses are converted by hand, or are no result of a public method. */
+export const CONVERTED: readonly string[] = ['records', 'exportSnapshot', 'copyRecords', 'waitForCrash'];
+
+/** The hand-written enums that results use. A value that only one of them has identifies each. */
+export const ENUMS: Record<string, string> = {
+  ALLOW: 'Acl.Permission',
+  IDEMPOTENT_WRITE: 'Acl.Operation',
+  PREFIXED: 'Acl.PatternType',
+  TRANSACTIONAL_ID: 'Acl.ResourceType',
+  gentle: 'ChaosIntensity',
+  'lost-response': 'ChaosKind',
+  BACKWARD: 'CompatibilityLevel',
+  AVRO: 'SchemaType',
+  'SCRAM-SHA-256': 'ScramUser.Mechanism',
+};
 
 /** The boolean fields whose setters take no argument. */
 export const FLAGS =
   /^(decode|disconnect|dryRun|expandAny|formatTimes|hold|keepPartitions|keepTimestamps|leaders|spread)$/;
 
-/** The integer fields that are an `int`, and those that are an `Instant`. */
-export const INTS = /^(atLeast|iterations|limit|members|nodeId|partitions?|replicas|seed|skip|version|\w+Schema)$/;
-export const INSTANTS = /^(since|until|timestamp)$/;
+/** The integer fields that are an `int`. Any other is a `long`, unless it is a time. */
+export const INTS =
+  `activeController atLeast connections controllers headerCount held id isr iterations keySchema leader leaderless limit
+  memberCount members nodeId nodeIds number partition partitionCount partitions port producerEpoch replicas seed skip
+  topics unavailable underReplicated unreachable valueSchema version versions`.split(/\s+/);
+
+/** The integer fields that are an `Instant`. A stored record's timestamp is a `long`, as in Kafka's own client. */
+export const INSTANTS = { input: /^(since|until|timestamp)$/, result: /(^t|T)ime$/ };

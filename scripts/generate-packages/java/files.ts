@@ -1,7 +1,7 @@
-/** Generates the plain methods of the Java package, and the setters of its builders. */
+/** Generates the results and the plain methods of the Java package, and the setters of its builders. */
 import { type Api, type Field, type Files, type Operation, type Type, typesIn } from '../model.ts';
 import { pascalCase } from '../text.ts';
-import { BUILDERS, HAND_WRITTEN, METHODS, type Method } from './exceptions.ts';
+import { BUILDERS, CONVERTED, HAND_WRITTEN, METHODS, type Method } from './exceptions.ts';
 import { completedFile, handWritten, identifier, method, pathOf } from './source.ts';
 import { boxed, JavaTypes } from './types.ts';
 
@@ -18,11 +18,10 @@ export function javaFiles(api: Api): Files {
     return found;
   }
 
-  function resultOf({ output }: Operation, name: string | undefined): string {
+  function resultOf({ output }: Operation): string {
     if (output === undefined) return 'void';
     const item = output.kind === 'list' ? output.of : output;
-    const schema = item.kind === 'object' && api.types.get(item.name);
-    const java = name && schema ? types.result({ ...schema, name }) : boxed(types.of(item, '', 'result'));
+    const java = boxed(types.of(item, '', 'result'));
     // A class literal has no type arguments.
     const bound = java.includes('<') ? 'Object' : java;
     return output.kind === 'list' ? `List<${bound}>` : bound;
@@ -39,7 +38,7 @@ export function javaFiles(api: Api): Files {
     const parameters = required.map((input) => {
       if (input.in === 'path' && input.name === 'broker') return 'int nodeId';
       const java = types.of(input.type, input.name, 'input');
-      return `${input.type.nullable ? `@RecentlyNullable ${boxed(java)}` : java} ${identifier(input.name)}`;
+      return `${input.type.nullable ? `@Nullable ${boxed(java)}` : java} ${identifier(input.name)}`;
     });
     const path = `"${operation.path}"`
       .replace(/{(\w+)}/g, (_, field) => `" + ${field === 'broker' ? 'nodeId' : `segment(${identifier(field)})`} + "`)
@@ -47,7 +46,7 @@ export function javaFiles(api: Api): Files {
     const pairs = required
       .flatMap((input) => (input.in === 'path' ? [] : `"${input.name}", ${identifier(input.name)}`))
       .join(', ');
-    const result = resultOf(operation, entry.result);
+    const result = resultOf(operation);
     const overload = (options?: string): string => {
       const fields = options ? `options.${pairs ? 'with' : 'toJson'}(${pairs})` : pairs && `Fields.json(${pairs})`;
       const request = fields ? `${path}, ${fields}` : path;
@@ -92,11 +91,13 @@ export function javaFiles(api: Api): Files {
       .flatMap((input) => types.setters(owner, input, notes[input.name]));
   }
 
+  // Hand-written methods return generated results too.
+  for (const operation of api.operations) if (!CONVERTED.includes(operation.name)) resultOf(operation);
+  for (const { name, type } of fieldsOf(find('waitForCrash').output)) types.of(type, name, 'result');
   // A copy returns only after its last step, which has no progress to report.
   types.result({
-    name: 'CopyReport',
-    description:
-      'A {@link CopyResult} with notes on the records that were left out, and on a default partitioner that looks wrong.',
+    name: 'CopyResult',
+    description: 'The outcome of a copy.',
     fields: fieldsOf(find('copyRecords').output).filter(({ name }) => name !== 'cursor' && name !== 'remaining'),
   });
 

@@ -3,8 +3,9 @@ import { existsSync, readFileSync } from 'node:fs';
 import { MARK, wrap } from '../text.ts';
 
 const SECTION = `\n  // The rest of this file is generated. Add hand-written members above this line.\n  // ${MARK}\n`;
+const OWN_MEMBERS = '  // The rest of this file is hand-written, and the generator keeps it.\n';
 const IMPORTS = [
-  'androidx.annotation.RecentlyNullable',
+  'org.jspecify.annotations.Nullable',
   ...['ControlApi.http', 'JsonBinder.bind', 'JsonBinder.bindList'].map((name) => `static dev.ottla.${name}`),
   ...['segment', 'withQuery'].map((name) => `static dev.ottla.ControlConnection.${name}`),
   ...['time.Duration', 'time.Instant', 'util.List', 'util.Map'].map((name) => `java.${name}`),
@@ -17,20 +18,27 @@ const RESERVED = `abstract assert boolean break byte case catch char class const
 export const identifier = (name: string): string => (RESERVED.includes(name) ? `${name}Value` : name);
 export const pathOf = (name: string): string => `packages/java/ottla/src/main/java/dev/ottla/${name}.java`;
 
+const read = (name: string): string => (existsSync(pathOf(name)) ? readFileSync(pathOf(name), 'utf8') : '');
+
 /** Returns the hand-written part of a type's file without its closing brace, or '' if it has none. */
 export function handWritten(name: string): string {
-  const text = existsSync(pathOf(name)) ? readFileSync(pathOf(name), 'utf8') : '';
+  const text = read(name);
   return text.startsWith(`// ${MARK}`) ? '' : (text.replace(/^}\s*$/m, '').split(SECTION)[0] ?? '');
 }
 
-export function javadoc(text: string, indent = '  '): string {
-  const html = text
+export function javadoc(text: string, indent = '  ', tags: readonly string[] = []): string {
+  const linesOf = (paragraph: string): string[] => wrap(html(paragraph), `${indent} * `);
+  const lines = [...linesOf(text), ...(tags.length > 0 ? [`${indent} *`] : []), ...tags.flatMap(linesOf)];
+  if (lines.length <= 1) return `${indent}/** ${html(text).trim()} */\n`;
+  return `${indent}/**\n${lines.join('\n')}\n${indent} */\n`;
+}
+
+function html(text: string): string {
+  return text
     .replace(/`([^`]+)`|[&<>]/g, (found, code) =>
       code ? `{@code ${code}}` : `&${{ '<': 'lt', '>': 'gt' }[found] ?? 'amp'};`,
     )
     .replaceAll('*/', '*&#47;');
-  const lines = wrap(html, `${indent} * `);
-  return lines.length > 1 ? `${indent}/**\n${lines.join('\n')}\n${indent} */\n` : `${indent}/** ${html.trim()} */\n`;
 }
 
 export function method(doc: string, signature: string, ...statements: string[]): string {
@@ -58,4 +66,13 @@ export function completedFile(name: string, members: readonly string[]): string 
 
 export function classFile(doc: string, declaration: string, members: readonly string[]): string {
   return `// ${MARK}\n${withImports(`${javadoc(doc, '')}public final class ${declaration} {\n${members.join('\n')}}\n`)}`;
+}
+
+/** The declaration is generated. Members that were added by hand stay, with their imports. */
+export function recordFile(name: string, comment: string, components: readonly string[]): string {
+  const [head = '', own] = read(name).split(OWN_MEMBERS);
+  const imports = head.match(/^import .*\n/gm)?.join('') ?? '';
+  const declaration = `public record ${name}(\n    ${components.join(',\n    ')})`;
+  const body = own === undefined ? '{}\n' : `{\n${OWN_MEMBERS}${own}`;
+  return `// ${MARK}\n${withImports(`${imports}${comment}${declaration} ${body}`)}`;
 }

@@ -1,17 +1,24 @@
-/** Chooses the Java type of a field, and generates the builders and result classes that it needs. */
+/** Chooses the Java type of a field, and generates the builders and records that it needs. */
 import type { Api, Field, Files, ObjectType, Type } from '../model.ts';
-import { FLAGS, INSTANTS, INTS, RECORDS } from './exceptions.ts';
-import { classFile, handWritten, identifier, method, pathOf } from './source.ts';
+import { ENUMS, FLAGS, INSTANTS, INTS, RECORDS } from './exceptions.ts';
+import { classFile, handWritten, identifier, javadoc, method, pathOf, recordFile } from './source.ts';
 
 const BOXES: Record<string, string> = { int: 'Integer', long: 'Long', double: 'Double', boolean: 'Boolean' };
 const SCALARS = { string: 'String', number: 'double', boolean: 'boolean', any: 'Object', union: 'Object' };
 export const boxed = (type: string): string => BOXES[type] ?? type;
 
-function docOf({ name, description, type }: Field): string {
+/** Java's own time types have no unit. */
+const MILLISECONDS = /^(In m|M)illiseconds since the epoch\. ?|,? in milliseconds( since the epoch)?/;
+
+function valuesOf(type: Type): string {
   const values = type.kind === 'string' && type.values?.map((value) => `\`${value}\``).join(', ');
+  return values && values.length < 200 ? `The values are ${values}.` : '';
+}
+
+function docOf({ name, description, type }: Field): string {
   // Some descriptions give only the default.
   const subject = /^(Defaults|By default|$)/.test(description) ? `The \`${name}\` field. ` : '';
-  return `${subject}${description}${values && values.length < 200 ? ` The values are ${values}.` : ''}`.trim();
+  return `${subject}${description} ${valuesOf(type)}`.trim();
 }
 
 export class JavaTypes {
@@ -24,42 +31,44 @@ export class JavaTypes {
 
   of(type: Type, field: string, use: 'input' | 'result'): string {
     if (type.kind === 'list' || type.kind === 'map') {
-      const item = boxed(this.of(type.of, field, use));
+      const mark = use === 'result' && type.of.nullable ? '@Nullable ' : '';
+      const item = mark + boxed(this.of(type.of, field, use));
       return `${type.kind === 'list' ? 'List<' : 'Map<String, '}${use === 'input' && item === 'Object' ? '?' : item}>`;
     }
     if (type.kind === 'integer') {
       if (use === 'input' && field.endsWith('Ms')) return 'Duration';
-      if (INSTANTS.test(field)) return 'Instant';
-      return INTS.test(field) ? 'int' : 'long';
+      if (INSTANTS[use].test(field)) return 'Instant';
+      return INTS.includes(field) ? 'int' : 'long';
     }
+    if (type.kind === 'string' && use === 'result')
+      return Object.entries(ENUMS).find(([value]) => type.values?.includes(value))?.[1] ?? 'String';
     if (type.kind !== 'object') return SCALARS[type.kind];
     const schema = this.#api.types.get(type.name) ?? { name: type.name, description: '', fields: [] };
-    if (use === 'result') return this.result(schema);
-    if (/ extends (Fields|AclResources)/.test(handWritten(type.name))) return type.name;
-    return this.builder({ ...schema, name: `${type.name}Input` });
+    const hasBuilder = / extends (Fields|AclResources)/.test(handWritten(type.name));
+    // A builder has no accessors, so an input that a result repeats is a map of its fields.
+    if (use === 'result') return hasBuilder ? 'Map<String, Object>' : this.result(schema);
+    return hasBuilder ? type.name : this.builder({ ...schema, name: `${type.name}Input` });
   }
 
-  /** A released record is used as it is, because another component would break its callers. */
   result(schema: ObjectType): string {
-    const preferred = RECORDS[schema.name] ?? schema.name;
-    if (/^public record /m.test(handWritten(preferred))) return preferred;
-    const name = handWritten(preferred) || /^(Error|Record)$/.test(preferred) ? `${preferred}Data` : preferred;
-    const fields = schema.fields.map((field) => {
+    const name = RECORDS[schema.name] ?? schema.name;
+    if (handWritten(name)) throw new Error(`${pathOf(name)} is hand-written. Rename the result in java/exceptions.ts.`);
+    const components = schema.fields.map((field) => {
       const java = this.of(field.type, field.name, 'result');
-      const nullable = field.type.nullable || (!field.required && field.type.kind !== 'list');
+      // JsonBinder makes an absent list empty.
+      const isNullable = field.type.nullable || (!field.required && field.type.kind !== 'list');
       const id = identifier(field.name);
-      const declaration = `${nullable ? boxed(java) : java} ${id}`;
-      const doc = docOf(field) + (nullable ? ' It may be null.' : '');
-      return {
-        variable: `  ${id === field.name ? '' : `@JsonName("${field.name}") `}private ${declaration};\n`,
-        accessor: method(doc, `public ${nullable ? '@RecentlyNullable ' : ''}${declaration}()`, `return ${id}`),
-      };
+      const renamed = id === field.name ? '' : `@JsonBinder.Name("${field.name}") `;
+      return `${renamed}${isNullable ? `@Nullable ${boxed(java)}` : java} ${id}`;
     });
-    this.files[pathOf(name)] = classFile(
-      schema.description || 'A result of the control API.',
-      `${name} extends Result`,
-      [fields.map(({ variable }) => variable).join(''), `  ${name}() {}\n`, ...fields.map(({ accessor }) => accessor)],
-    );
+    const tags = schema.fields.flatMap((field) => {
+      const java = this.of(field.type, field.name, 'result');
+      const description = java === 'Instant' ? field.description.replace(MILLISECONDS, '') : field.description;
+      const text = `${description} ${java === 'String' ? valuesOf(field.type) : ''}`.trim();
+      return text ? `@param ${identifier(field.name)} ${text}` : [];
+    });
+    const comment = javadoc(schema.description || 'A result of the control API.', '', tags);
+    this.files[pathOf(name)] = recordFile(name, comment, components);
     return name;
   }
 
@@ -77,7 +86,7 @@ export class JavaTypes {
   setters(owner: string, field: Field, note = ''): string[] {
     const options = field.type.kind === 'union' ? field.type.options : [field.type];
     const types = new Set(options.map((type) => this.of(type, field.name, 'input')));
-    const description = docOf(field).replace(/,? in milliseconds( since the epoch)?/, '');
+    const description = docOf(field).replace(MILLISECONDS, '');
     const doc = `${description} ${field.required ? 'It is required.' : note}`;
     return [...types]
       .filter((type) => !types.has(`List<${type}>`))

@@ -16,12 +16,13 @@ const missing = await firstMissing([
 ]);
 const title = missing === null ? 'Gradle' : suiteTitle('Gradle', { kind: 'missing', what: missing });
 
-/** Each line ignores a null, as a program that was written without the marks may. */
+/** Each line ignores a null. */
 const UNCHECKED = [
   'fun method(record: dev.ottla.KafkaRecord) = record.text().length',
   'fun component(event: dev.ottla.KafkaEvent) = event.topic().length',
   'fun property(event: dev.ottla.KafkaEvent) = event.topic.length',
-  'fun generated(example: dev.ottla.SchemaExample) = example.text().length',
+  'fun bytes(record: dev.ottla.KafkaRecord) = record.value().size',
+  'fun item(record: dev.ottla.BrowsedRecord) = record.columns()[0].length',
   'fun returned(kafka: dev.ottla.Ottla): String = kafka.schemaRegistryUrl()',
 ];
 
@@ -56,19 +57,22 @@ async function gradleTest(cwd: string): Promise<string> {
 }
 
 describe.skipIf(missing !== null)(title, { timeout: timeoutMs }, () => {
-  test('a Kotlin build names no platform, and an ignored null is only a warning', async () => {
-    const project = copyOf('gradle-kotlin');
-    writeFileSync(join(project, 'src/test/kotlin/Unchecked.kt'), UNCHECKED.join('\n'));
-    // Spring's project generator sets this flag.
-    appendFileSync(join(project, 'build.gradle.kts'), 'kotlin.compilerOptions.freeCompilerArgs.add("-Xjsr305=strict")');
-    const printed = await gradleTest(project);
+  test('a Kotlin build names no platform', async () => {
+    const printed = await gradleTest(copyOf('gradle-kotlin'));
     expect(printed).toContain('BUILD SUCCESSFUL');
     expect(printed.match(/ PASSED$/gm)).toHaveLength(2);
-    for (const index of UNCHECKED.keys()) expect.soft(printed).toMatch(new RegExp(`w: .*Unchecked.kt:${index + 1}:`));
     expect(printed).not.toMatch(/w: .*OrdersTest/);
   });
 
-  test('a build that names its platform still works', async () => {
+  test('Kotlin refuses code that ignores a null', async () => {
+    const project = copyOf('gradle-kotlin');
+    writeFileSync(join(project, 'src/test/kotlin/Unchecked.kt'), UNCHECKED.join('\n'));
+    const printed = await gradleTest(project);
+    for (const index of UNCHECKED.keys())
+      expect.soft(printed).toMatch(new RegExp(`e: .*Unchecked.kt:${index + 1}:.*(nullable|String\\?)`));
+  });
+
+  test('a build that names its platform works', async () => {
     const project = copyOf('junit-kafka-clients');
     const line = `dependencies { testRuntimeOnly("dev.ottla:ottla-node-${thisPlatform}:${nodeVersionOf(thisPlatform as Platform)}") }`;
     appendFileSync(join(project, 'build.gradle.kts'), line);

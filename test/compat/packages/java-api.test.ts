@@ -1,4 +1,4 @@
-// The Java API can grow: it stays compatible with a release, and the generator adds what the control API gains.
+// The generator adds to the Java package what the control API gains.
 import { cpSync, readdirSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
@@ -8,67 +8,24 @@ import { expect, onTestFinished, test } from 'vitest';
 import { javaFiles } from '../../../scripts/generate-packages/java/files.ts';
 import { type Field, readApi, type Type } from '../../../scripts/generate-packages/model.ts';
 import { openApiDocument } from '../../../src/toolkit/control-api/http/openapi.ts';
-import { thirdPartyJars } from '../../release/package-names.ts';
-import { repositoryPath, run, runOrThrow, temporaryFolder } from '../../support/processes.ts';
+import { repositoryPath, runOrThrow, temporaryFolder } from '../../support/processes.ts';
 import { downloadJars, firstMissing, JAVA_REQUIREMENTS, suiteTitle } from '../../support/toolchain.ts';
 
-const RELEASE = '95cfd12';
 const QUICK = '-XX:TieredStopAtLevel=1';
-/** japicmp takes an annotation's new attribute for an abstract method. These have defaults, so released uses still compile. */
-const NEW_ATTRIBUTES = [
-  'dev.ottla.junit.OttlaTest#project()',
-  'dev.ottla.junit.OttlaTest#awsIam()',
-  'dev.ottla.junit.OttlaTest#oidc()',
-  'dev.ottla.junit.OttlaTest#shortcuts()',
-  ...`project zeroBasedIds reset resetSchemas keepTopics emulate releaseVersion host dataDir from tls users
-    kerberos acl schemaRegistry schemaDir schemaExport registryPort metricsPort logLevel startTimeout customizers
-    awsIam oidc shortcuts`
-    .split(/\s+/)
-    .map((name) => `dev.ottla.spring.EmbeddedOttla#${name}()`),
-];
-const noJava = await firstMissing(JAVA_REQUIREMENTS);
-const noRelease = (await run('git', ['cat-file', '-e', RELEASE])).exitCode === 0 ? null : `commit ${RELEASE}`;
+const what = await firstMissing(JAVA_REQUIREMENTS);
+const name = 'a new operation, type and option work without a hand edit';
+const title = what === null ? name : suiteTitle(name, { kind: 'missing', what });
 
-function testUnless(what: string | null, title: string, body: (folder: string) => Promise<void>): void {
-  test.skipIf(what !== null)(
-    what === null ? title : suiteTitle(title, { kind: 'missing', what }),
-    { timeout: 600_000 },
-    () => {
-      const { path, remove } = temporaryFolder('java-api');
-      onTestFinished(remove);
-      return body(path);
-    },
-  );
+async function compile(cwd: string): Promise<void> {
+  const sources = readdirSync(cwd, { recursive: true, encoding: 'utf8' }).filter((path) => path.endsWith('.java'));
+  const libraries = await downloadJars('ottla-libraries', 'pom.xml', join(repositoryPath, 'packages/java/ottla'));
+  const options = [`-J${QUICK}`, '-proc:none', '-encoding', 'UTF-8', '-Xdoclint:html,reference,syntax'];
+  await runOrThrow('javac', [...options, '-cp', libraries, '-d', cwd, ...sources], { cwd });
 }
 
-async function compile(checkout: string, classes: string, ...options: string[]): Promise<void> {
-  const cwd = join(checkout, 'packages/java');
-  // The release has no ottla-testcontainers to compare with.
-  const sources = readdirSync(cwd, { recursive: true, encoding: 'utf8' }).filter((path) =>
-    /^(?!ottla-testcontainers).*src.main.*\.java$/.test(path),
-  );
-  await runOrThrow('javac', [`-J${QUICK}`, '-proc:none', '-encoding', 'UTF-8', '-d', classes, ...options, ...sources], {
-    cwd,
-  });
-}
-
-testUnless(noJava ?? noRelease, `japicmp finds no incompatibility with ${RELEASE}`, async (cwd) => {
-  await runOrThrow('git', ['archive', '-o', join(cwd, 'old.tar'), RELEASE, 'packages/java']);
-  await runOrThrow('tar', ['xf', 'old.tar'], { cwd });
-  const libraries = await thirdPartyJars(join(repositoryPath, 'packages/java/ottla-spring/pom.xml'));
-  const args = ['--only-modified', '--error-on-binary-incompatibility', '--error-on-source-incompatibility'];
-  args.push('--exclude', NEW_ATTRIBUTES.join(';'));
-  for (const [side, checkout] of Object.entries({ old: cwd, new: repositoryPath })) {
-    await compile(checkout, join(cwd, side), '-cp', libraries);
-    await runOrThrow('jar', ['cf', `${side}.jar`, '-C', side, '.'], { cwd });
-    args.push(`--${side}`, `${side}.jar`, `--${side}-classpath`, libraries);
-  }
-  const japicmp = await downloadJars('japicmp', 'pom.xml', join(import.meta.dirname, 'java-api'));
-  const printed = await runOrThrow('java', [QUICK, '-cp', japicmp, 'japicmp.JApiCmp', ...args], { cwd });
-  expect(printed).toMatch(/NEW CLASS: .* dev\.ottla\.CopyReport/);
-});
-
-testUnless(noJava, 'a new operation, type and option work without a hand edit', async (folder) => {
+test.skipIf(what !== null)(title, { timeout: 600_000 }, async () => {
+  const { path: folder, remove } = temporaryFolder('java-api');
+  onTestFinished(remove);
   const field = (name: string, type: Type, required = false): Field => ({
     name,
     type,
@@ -127,7 +84,7 @@ testUnless(noJava, 'a new operation, type and option work without a hand edit', 
       }
     }`,
   );
-  await compile(folder, folder, '-Xdoclint:html,reference,syntax');
+  await compile(folder);
   const requests: string[] = [];
   const server = createServer(async (request, response) => {
     requests.push(`${request.method} ${request.url} ${await text(request)}`.trim());
@@ -136,8 +93,9 @@ testUnless(noJava, 'a new operation, type and option work without a hand edit', 
   await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
   onTestFinished(() => void server.close());
   const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
+  // The class path lacks JSpecify, which only compilers need.
   expect(await runOrThrow('java', [QUICK, '-cp', folder, 'dev.ottla.Main', url])).toContain(
-    'Widget{default=1.5, sizes=[4]} 1.5 true',
+    'Widget[defaultValue=1.5, sizes=[4]] 1.5 true',
   );
   expect(requests).toEqual([
     'POST /api/v1/topics/t/trim {"to":"latest","graceMs":1000}',

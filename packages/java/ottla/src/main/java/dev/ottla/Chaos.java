@@ -1,17 +1,17 @@
 package dev.ottla;
 
-import androidx.annotation.RecentlyNullable;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
 /** A run of chaos. Closing it stops it. */
 public final class Chaos implements AutoCloseable {
   private static final Duration STOP_TIMEOUT = Duration.ofSeconds(60);
   private static final Duration CRASH_WAIT = Duration.ofSeconds(10);
 
-  record CrashWait(@RecentlyNullable CrashMoment moment, boolean running) {}
+  record CrashWait(@Nullable CrashMoment moment, boolean running) {}
 
   private final ControlConnection http;
   private final ChaosReport run;
@@ -43,12 +43,7 @@ public final class Chaos implements AutoCloseable {
     return run.seed();
   }
 
-  /** Returns which directed experiments have met real work. It also works after the run. */
-  public ChaosExperiments experiments() {
-    return JsonBinder.bind(http.get(path), ChaosExperiments.class);
-  }
-
-  /** Returns the faults that have hit so far. It also works after the run. */
+  /** Returns the faults that have hit so far, and the state of each experiment. It also works after the run. */
   public ChaosReport report() {
     return JsonBinder.bind(http.get(path), ChaosReport.class);
   }

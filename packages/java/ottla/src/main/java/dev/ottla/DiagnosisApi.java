@@ -39,11 +39,6 @@ public sealed interface DiagnosisApi permits ControlApi {
     return bind(http(this).get(""), ServerInfo.class);
   }
 
-  /** Returns {@link #info()}, and how to run the CLI against this broker. */
-  default ServerDetails serverDetails() {
-    return bind(http(this).get(""), ServerDetails.class);
-  }
-
   /** Returns {@link #clients()}, and whether that list is complete. */
   default ClientList clientList() {
     return bind(http(this).get("/clients"), ClientList.class);

@@ -3,41 +3,19 @@ package dev.ottla;
 
 import java.util.List;
 
-/** Why consumers get no records. */
-public final class Explanation extends Result {
-  private List<Finding> findings;
-  private List<FetchPosition> positions;
-  private String text;
-  private List<String> endedGroups;
-  private List<String> emptyAutoCreatedTopics;
-
-  Explanation() {}
-
-  /** Problems come before facts. */
-  public List<Finding> findings() {
-    return findings;
-  }
-
-  /** It leaves out the partitions whose fetches cannot be attributed to one group. */
-  public List<FetchPosition> positions() {
-    return positions;
-  }
-
-  /** The findings for a terminal or a test report, one on each line. It is empty if there are none. */
-  public String text() {
-    return text;
-  }
-
-  /** The examined groups whose consumers have all left. It is absent if there are none. */
-  public List<String> endedGroups() {
-    return endedGroups;
-  }
-
-  /**
-   * The empty topics that a Metadata request auto-created with shortcuts on. It needs {@code relevant} and no {@code
-   * group}, and is absent if there are none.
-   */
-  public List<String> emptyAutoCreatedTopics() {
-    return emptyAutoCreatedTopics;
-  }
-}
+/**
+ * Why consumers get no records.
+ *
+ * @param findings Problems come before facts.
+ * @param positions It leaves out the partitions whose fetches cannot be attributed to one group.
+ * @param text The findings for a terminal or a test report, one on each line. It is empty if there are none.
+ * @param endedGroups The examined groups whose consumers have all left. It is absent if there are none.
+ * @param emptyAutoCreatedTopics The empty topics that a Metadata request auto-created with shortcuts on. It needs
+ * {@code relevant} and no {@code group}, and is absent if there are none.
+ */
+public record Explanation(
+    List<Finding> findings,
+    List<FetchPosition> positions,
+    String text,
+    List<String> endedGroups,
+    List<String> emptyAutoCreatedTopics) {}

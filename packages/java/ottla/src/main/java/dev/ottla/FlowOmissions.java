@@ -3,50 +3,22 @@ package dev.ottla;
 
 import java.util.List;
 
-/** What the overview lacks. Names that the caller may not describe are not counted. */
-public final class FlowOmissions extends Result {
-  private long topics;
-  private long groups;
-  private long reads;
-  private long unexaminedGroups;
-  private boolean clientsDenied;
-  private boolean clientsTruncated;
-  private List<Long> unreachable;
-
-  FlowOmissions() {}
-
-  /** The number of topics beyond the limit. */
-  public long topics() {
-    return topics;
-  }
-
-  /** The number of groups beyond the limit. */
-  public long groups() {
-    return groups;
-  }
-
-  /** The number of entries that the listed groups' {@code topics} lack because of a limit. */
-  public long reads() {
-    return reads;
-  }
-
-  /** The number of listed groups that were not examined. */
-  public long unexaminedGroups() {
-    return unexaminedGroups;
-  }
-
-  /** Whether producers and readers are missing because the caller may not describe the cluster. */
-  public boolean clientsDenied() {
-    return clientsDenied;
-  }
-
-  /** Whether producers or readers may be missing because there are too many. */
-  public boolean clientsTruncated() {
-    return clientsTruncated;
-  }
-
-  /** The brokers that are down or did not respond, whose groups and clients may be missing. */
-  public List<Long> unreachable() {
-    return unreachable;
-  }
-}
+/**
+ * What the overview lacks. Names that the caller may not describe are not counted.
+ *
+ * @param topics The number of topics beyond the limit.
+ * @param groups The number of groups beyond the limit.
+ * @param reads The number of entries that the listed groups' {@code topics} lack because of a limit.
+ * @param unexaminedGroups The number of listed groups that were not examined.
+ * @param clientsDenied Whether producers and readers are missing because the caller may not describe the cluster.
+ * @param clientsTruncated Whether producers or readers may be missing because there are too many.
+ * @param unreachable The brokers that are down or did not respond, whose groups and clients may be missing.
+ */
+public record FlowOmissions(
+    int topics,
+    long groups,
+    long reads,
+    long unexaminedGroups,
+    boolean clientsDenied,
+    boolean clientsTruncated,
+    List<Integer> unreachable) {}

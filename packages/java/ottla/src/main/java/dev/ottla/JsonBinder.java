@@ -1,5 +1,7 @@
 package dev.ottla;
 
+import java.lang.annotation.Retention;
+import java.lang.annotation.RetentionPolicy;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.RecordComponent;
@@ -13,8 +15,14 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Converts parsed JSON to records and results whose components are named after its fields. Unknown fields are ignored. */
+/** Converts parsed JSON to records whose components are named after its fields. Unknown fields are ignored. */
 final class JsonBinder {
+  /** The name of a component in JSON, if Java reserves that name. */
+  @Retention(RetentionPolicy.RUNTIME)
+  @interface Name {
+    String value();
+  }
+
   private JsonBinder() {}
 
   static <T> T bind(Object json, Class<T> type) {
@@ -29,7 +37,7 @@ final class JsonBinder {
     return Collections.unmodifiableList(items);
   }
 
-  static Object convert(Object json, Type type) {
+  private static Object convert(Object json, Type type) {
     if (json == null) {
       return null;
     } else if (type instanceof ParameterizedType generic && generic.getRawType() == List.class) {
@@ -50,8 +58,6 @@ final class JsonBinder {
       return Instant.ofEpochMilli(toLong(json));
     } else if (type instanceof Class<?> target && target.isRecord()) {
       return toRecord((Map<?, ?>) json, target);
-    } else if (type instanceof Class<?> target && target.getSuperclass() == Result.class) {
-      return Result.fromJson((Map<?, ?>) json, target);
     } else if (type instanceof Class<?> target && target.isEnum()) {
       return Arrays.stream(target.getEnumConstants()).filter(constant -> constant.toString().equals(json)).findFirst()
           .orElseThrow(() -> new OttlaException("OTTLA_REQUEST_FAILED", json + " is not a " + target.getSimpleName() + "."));
@@ -70,7 +76,10 @@ final class JsonBinder {
     Object[] values = new Object[components.length];
     for (int i = 0; i < components.length; i++) {
       types[i] = components[i].getType();
-      values[i] = convert(fields.get(components[i].getName()), components[i].getGenericType());
+      Name renamed = components[i].getAnnotation(Name.class);
+      String name = renamed == null ? components[i].getName() : renamed.value();
+      boolean isAbsentList = types[i] == List.class && !fields.containsKey(name);
+      values[i] = isAbsentList ? List.of() : convert(fields.get(name), components[i].getGenericType());
     }
     try {
       Constructor<?> constructor = type.getDeclaredConstructor(types);

@@ -2,13 +2,13 @@ package dev.ottla;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import androidx.annotation.RecentlyNullable;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A record that was read from a topic. The last six components need {@link RecordQuery#decode()}, are null for a key or a
@@ -22,21 +22,15 @@ import java.util.Objects;
  * @param decodedValueJson the decoded value as JSON text, in which every number has its exact digits
  * @param valueError the reason why a value that seems to name a schema could not be decoded
  */
-public record KafkaRecord(String topic, int partition, long offset, long timestamp, @RecentlyNullable byte[] key,
-    @RecentlyNullable byte[] value, List<Header> headers, @RecentlyNullable String transaction,
-    @RecentlyNullable String decodedKeyJson, @RecentlyNullable String decodedValueJson,
-    @RecentlyNullable RecordSchema keySchema, @RecentlyNullable RecordSchema valueSchema,
-    @RecentlyNullable String keyError, @RecentlyNullable String valueError) {
-  /** Returns a record that was not decoded with a schema. */
-  public KafkaRecord(String topic, int partition, long offset, long timestamp, byte[] key, byte[] value,
-      List<Header> headers, String transaction) {
-    this(topic, partition, offset, timestamp, key, value, headers, transaction, null, null, null, null, null, null);
-  }
-
+public record KafkaRecord(String topic, int partition, long offset, long timestamp, byte @Nullable [] key,
+    byte @Nullable [] value, List<Header> headers, @Nullable String transaction,
+    @Nullable String decodedKeyJson, @Nullable String decodedValueJson,
+    @Nullable RecordSchema keySchema, @Nullable RecordSchema valueSchema,
+    @Nullable String keyError, @Nullable String valueError) {
   /** A header, whose value may be null. */
-  public record Header(String name, @RecentlyNullable byte[] value) {
+  public record Header(String name, byte @Nullable [] value) {
     /** Returns the value as UTF-8 text, or null. */
-    public @RecentlyNullable String text() {
+    public @Nullable String text() {
       return utf8(value);
     }
 
@@ -76,27 +70,27 @@ public record KafkaRecord(String topic, int partition, long offset, long timesta
    * Returns the decoded value as a Map, a List, a String, a Boolean, a Long or a BigDecimal, which keeps any other number
    * exact. It is null if the value was not decoded.
    */
-  public @RecentlyNullable Object decodedValue() {
+  public @Nullable Object decodedValue() {
     return decodedValueJson == null ? null : JsonParser.parse(decodedValueJson);
   }
 
   /** Returns the decoded key, in the form of {@link #decodedValue()}. */
-  public @RecentlyNullable Object decodedKey() {
+  public @Nullable Object decodedKey() {
     return decodedKeyJson == null ? null : JsonParser.parse(decodedKeyJson);
   }
 
   /** Returns the value as UTF-8 text, or null for a tombstone. */
-  public @RecentlyNullable String text() {
+  public @Nullable String text() {
     return utf8(value);
   }
 
   /** Returns the key as UTF-8 text, or null. */
-  public @RecentlyNullable String keyText() {
+  public @Nullable String keyText() {
     return utf8(key);
   }
 
   /** Returns the text of the last header with this name, or null. */
-  public @RecentlyNullable String header(String name) {
+  public @Nullable String header(String name) {
     String text = null;
     for (Header header : headers) {
       if (header.name().equals(name)) {

@@ -2,13 +2,13 @@ package dev.ottla;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import androidx.annotation.RecentlyNullable;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /** A record to write, such as {@code NewRecord.of("a", "12").header("source", "test")}. Text is stored as UTF-8. */
 public final class NewRecord extends Fields {
@@ -46,17 +46,17 @@ public final class NewRecord extends Fields {
   }
 
   /** Returns a record without a key. */
-  public static NewRecord of(@RecentlyNullable String value) {
+  public static NewRecord of(@Nullable String value) {
     return of(null, value);
   }
 
   /** Returns a record whose key and value are text. Either may be null. Text that a schema encodes must be JSON. */
-  public static NewRecord of(@RecentlyNullable String key, @RecentlyNullable String value) {
+  public static NewRecord of(@Nullable String key, @Nullable String value) {
     return new NewRecord(Content.ofText(key), Content.ofText(value));
   }
 
   /** Returns a record whose key and value are bytes. Either may be null. */
-  public static NewRecord ofBytes(@RecentlyNullable byte[] key, @RecentlyNullable byte[] value) {
+  public static NewRecord ofBytes(byte @Nullable [] key, byte @Nullable [] value) {
     return new NewRecord(Content.ofBytes(key, null), Content.ofBytes(value, null));
   }
 
@@ -64,7 +64,7 @@ public final class NewRecord extends Fields {
    * Returns a record for a schema to encode, from maps, lists, strings, numbers, booleans, byte arrays and nulls. Without
    * a schema, a string or a byte array is written as it is, and anything else as JSON.
    */
-  public static NewRecord ofValues(@RecentlyNullable Object key, @RecentlyNullable Object value) {
+  public static NewRecord ofValues(@Nullable Object key, @Nullable Object value) {
     return new NewRecord(Content.ofValue(key), Content.ofValue(value));
   }
 
@@ -74,12 +74,12 @@ public final class NewRecord extends Fields {
   }
 
   /** Adds a header, whose value may be null. A name can be repeated. */
-  public NewRecord header(String name, @RecentlyNullable String text) {
+  public NewRecord header(String name, @Nullable String text) {
     return headerBytes(name, utf8(text));
   }
 
   /** Adds a header whose value is bytes. */
-  public NewRecord headerBytes(String name, @RecentlyNullable byte[] bytes) {
+  public NewRecord headerBytes(String name, byte @Nullable [] bytes) {
     Map<String, Object> header = new LinkedHashMap<>();
     header.put("name", name);
     put(header, "value", bytes);

@@ -1,6 +1,5 @@
 package dev.ottla;
 
-import androidx.annotation.RecentlyNullable;
 import dev.ottla.internal.SpringMistakes;
 import java.net.URI;
 import java.nio.file.Path;
@@ -15,6 +14,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A Kafka broker or cluster in a child process. It stops on {@link #close()}, or when the JVM ends in any way.
@@ -103,7 +103,7 @@ public final class Ottla extends ControlApi implements AutoCloseable {
   }
 
   /** Returns the value for {@code schema.registry.url}, or null if the registry is off. */
-  public @RecentlyNullable String schemaRegistryUrl() {
+  public @Nullable String schemaRegistryUrl() {
     return ready.schemaRegistryUrl();
   }
 
@@ -116,27 +116,27 @@ public final class Ottla extends ControlApi implements AutoCloseable {
   }
 
   /** Returns the port of the metrics and health checks, or null unless {@link Builder#metricsPort} was set. */
-  public @RecentlyNullable Integer metricsPort() {
+  public @Nullable Integer metricsPort() {
     return ready.metricsPort();
   }
 
   /** Returns the certificate that TLS clients must trust, in PEM format, or null without TLS. */
-  public @RecentlyNullable String caCertificate() {
+  public @Nullable String caCertificate() {
     return ready.client().caCertificate();
   }
 
   /** Returns a file that holds {@link #caCertificate()} while the broker runs, or null without TLS. */
-  public @RecentlyNullable Path caFile() {
+  public @Nullable Path caFile() {
     return ready.client().caFile() == null ? null : Path.of(ready.client().caFile());
   }
 
   /** Returns the realm and the files of the test KDC, or null unless {@link Builder#kerberos} was set. */
-  public @RecentlyNullable KerberosFiles kerberos() {
+  public @Nullable KerberosFiles kerberos() {
     return ready.kerberos();
   }
 
   /** Returns the URL of the token endpoint, or null unless {@link Builder#oidc} was set. */
-  public @RecentlyNullable String oidcTokenUrl() {
+  public @Nullable String oidcTokenUrl() {
     return ready.oidcTokenUrl();
   }
 

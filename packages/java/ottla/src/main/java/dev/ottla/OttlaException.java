@@ -1,6 +1,6 @@
 package dev.ottla;
 
-import androidx.annotation.RecentlyNullable;
+import org.jspecify.annotations.Nullable;
 
 /** A failed start or a failed call. Check {@link #code()}, because messages may change. */
 public final class OttlaException extends RuntimeException {
@@ -31,7 +31,7 @@ public final class OttlaException extends RuntimeException {
   }
 
   /** Returns the name of the Kafka error behind the failure, such as {@code MESSAGE_TOO_LARGE}, or null. */
-  public @RecentlyNullable String kafkaError() {
+  public @Nullable String kafkaError() {
     return kafkaError;
   }
 }

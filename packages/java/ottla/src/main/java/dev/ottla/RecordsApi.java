@@ -7,15 +7,15 @@ import static dev.ottla.ControlConnection.withQuery;
 import static dev.ottla.JsonBinder.bind;
 import static dev.ottla.JsonBinder.bindList;
 
-import androidx.annotation.RecentlyNullable;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /** The methods of {@link ControlApi} that write and read records, and wait for topics and groups. */
 public sealed interface RecordsApi permits ControlApi {
   /** Writes one record, and waits until all in-sync replicas have it. The key and the value may be null. */
-  default RecordPosition produce(String topic, @RecentlyNullable String key, @RecentlyNullable String value) {
+  default RecordPosition produce(String topic, @Nullable String key, @Nullable String value) {
     return produce(topic, NewRecord.of(key, value)).get(0);
   }
 
@@ -64,20 +64,15 @@ public sealed interface RecordsApi permits ControlApi {
     return records(topic, new RecordQuery().atLeast(atLeast).timeout(timeout));
   }
 
-  /** Is like {@link #copyRecordsWithNotes}, but logs the notes as warnings. */
+  /** Copies records to another topic with their keys and headers, and logs the notes as warnings. A call is not atomic. */
   default CopyResult copyRecords(String topic, CopyOptions options) {
-    CopyReport report = copyRecordsWithNotes(topic, options);
-    report.notes().forEach(note -> System.getLogger("dev.ottla").log(System.Logger.Level.WARNING, note));
-    return new CopyResult(report.copied(), report.scanned(), report.failures());
-  }
-
-  /** Copies records to another topic with their keys and headers. A call is not atomic. */
-  default CopyReport copyRecordsWithNotes(String topic, CopyOptions options) {
     Map<String, Object> json = options.toJson();
     while (true) {
       Map<?, ?> step = (Map<?, ?>) http(this).post(topicPath(topic) + "/copy", json);
       if (step.get("cursor") == null) {
-        return bind(step, CopyReport.class);
+        CopyResult result = bind(step, CopyResult.class);
+        result.notes().forEach(note -> System.getLogger("dev.ottla").log(System.Logger.Level.WARNING, note));
+        return result;
       }
       json.put("cursor", step.get("cursor"));
     }

@@ -45,6 +45,11 @@ public sealed interface TopicsApi permits ControlApi {
     return topic(topic.name());
   }
 
+  /** Returns the record count and the size of each topic, without Kafka's internal ones. */
+  default List<TopicStatistics> topicStatistics() {
+    return topicStatistics(false);
+  }
+
   /** Returns the record count and the size of each topic. */
   default List<TopicStatistics> topicStatistics(boolean includeInternal) {
     return bindList(http(this).get("/topic-statistics", Map.of("internal", includeInternal)), TopicStatistics.class);
@@ -78,16 +83,6 @@ public sealed interface TopicsApi permits ControlApi {
   /** Describes a topic. */
   default TopicDetails topic(String topic) {
     return bind(http(this).get("/topics/" + segment(topic)), TopicDetails.class);
-  }
-
-  /** Returns {@link #topicStatistics(boolean)}, and when each topic was last written to. */
-  default List<TopicActivity> topicActivity() {
-    return bindList(http(this).get("/topic-statistics"), TopicActivity.class);
-  }
-
-  /** Returns {@link #topicStatistics(boolean)}, and when each topic was last written to. */
-  default List<TopicActivity> topicActivity(TopicActivityOptions options) {
-    return bindList(http(this).get("/topic-statistics", options.toJson()), TopicActivity.class);
   }
 
   /** Deletes a topic. */

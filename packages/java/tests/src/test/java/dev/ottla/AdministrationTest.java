@@ -73,7 +73,7 @@ class AdministrationTest {
 
       OpenTransaction open = kafka.transactions().stream().filter(each -> "stuck".equals(each.transactionalId())).toList().get(0);
       assertEquals(600_000, open.timeoutMs());
-      assertEquals(List.of(new OpenTransaction.Partition("orders", 0, offset)), open.partitions());
+      assertEquals(List.of(new TransactionPartition("orders", 0, offset)), open.partitions());
       kafka.abortTransaction("stuck");
       assertEquals("later", kafka.awaitRecords("orders", 1).get(0).text());
       assertThrows(KafkaException.class, producer::commitTransaction);

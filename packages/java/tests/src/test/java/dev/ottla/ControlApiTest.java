@@ -66,7 +66,8 @@ class ControlApiTest {
     kafka.produce("exact", first.toNewRecord());
     KafkaRecord copy = kafka.awaitRecords("exact", 3).get(2);
     assertEquals(first,
-        new KafkaRecord("exact", 0, 0, copy.timestamp(), copy.key(), copy.value(), copy.headers(), null));
+        new KafkaRecord("exact", 0, 0, copy.timestamp(), copy.key(), copy.value(), copy.headers(), null,
+            null, null, null, null, null, null));
   }
 
   @Test
@@ -74,7 +75,7 @@ class ControlApiTest {
     TopicDetails created = kafka.createTopic(new NewTopic("audit").partitions(2).replicas(1)
         .config("cleanup.policy", List.of("compact", "delete")).config("retention.ms", Duration.ofHours(1)));
     assertEquals(Map.of("cleanup.policy", "compact,delete", "retention.ms", "3600000"), created.configs());
-    assertEquals(new TopicDetails.Partition(1, 1, List.of(1), List.of(1), 0L, 0L), created.partitions().get(1));
+    assertEquals(new PartitionDetails(1, 1, List.of(1), List.of(1), 0L, 0L), created.partitions().get(1));
     assertTrue(kafka.topics().contains(new TopicSummary("audit", false, 2, 1)));
     kafka.waitFor(WaitCondition.topic("audit").leaders());
 
@@ -118,9 +119,9 @@ class ControlApiTest {
     kafka.produce("log", null, "four");
     RecordTail tail = kafka.tailRecords("log", new TailQuery(page.position()).open(List.of(new RecordAddress(0, 0))));
     assertEquals("four", new String(tail.records().get(0).value().bytes(), UTF_8));
-    assertEquals(new BrowsedRecord.Content("dGg=", 5, true), kafka.recordAt("log", 0, 2, 2).value());
+    assertEquals(new Content("dGg=", 5, true, null, null, null, null), kafka.recordAt("log", 0, 2, 2).value());
     assertEquals(4, kafka.topicStatistics("log").records());
-    assertTrue(kafka.topicActivity(new TopicActivityOptions().topic("log")).get(0).lastWriteTime() > 0);
+    assertTrue(kafka.topicStatistics("log").lastWriteTime().isAfter(Instant.EPOCH));
     assertEquals(1, kafka.records("log", new RecordQuery().partition(0).max(1).readUncommitted()).size());
   }
 
@@ -147,8 +148,8 @@ class ControlApiTest {
       kafka.waitFor(WaitCondition.group("billing").members(1).lag(0));
       assertTrue(kafka.clients().stream().anyMatch(client -> "apache-kafka-java".equals(client.softwareName())));
 
-      GroupDetails.Member member = kafka.group("billing").members().get(0);
-      assertEquals(List.of(new GroupDetails.Assignment("orders", List.of(0))), member.assignment());
+      GroupMember member = kafka.group("billing").members().get(0);
+      assertEquals(List.of(new MemberAssignment("orders", List.of(0))), member.assignment());
       String cursor = kafka.eventPage(new EventQuery()).cursor();
       kafka.expireMember("billing", member.memberId());
       EventQuery query = new EventQuery().kind("member-left", "member-timed-out").after(cursor);

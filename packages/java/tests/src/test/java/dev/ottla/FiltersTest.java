@@ -3,7 +3,6 @@ package dev.ottla;
 import static dev.ottla.Failures.assertContains;
 import static dev.ottla.Failures.assertFails;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.ottla.junit.OttlaTest;
@@ -59,14 +58,6 @@ class FiltersTest {
   }
 
   @Test
-  void constructsResultsWithoutTheFilterFields() {
-    assertNull(new RecordPage(List.of(), "end", null, 0, 0, List.of()).failures());
-    assertNull(new ExportPage("", 0, null, 0, 0, List.of()).failures());
-    assertNull(new RecordTail(List.of(), 0, null, "end", false, List.of(), List.of(), List.of()).failures());
-    assertNull(new BrowsedRecord(0, 0, 0, null, null, null, List.of(), 0, 0, false, null).match());
-  }
-
-  @Test
   void copiesMatchesWithTheirKeysAndHeaders(Ottla kafka) {
     kafka.createTopic("retries", 3);
     Instant yesterday = Instant.now().minus(Duration.ofDays(1));
@@ -82,7 +73,7 @@ class FiltersTest {
     ProduceOptions options = new ProduceOptions().partitioner("librdkafka");
     kafka.createTopic(new NewTopic("hashed").partitions(6).records(options, NewRecord.of("a", "1")));
     kafka.createTopic("copies", 6);
-    assertEquals(1, kafka.copyRecordsWithNotes("hashed", CopyOptions.to("copies").dryRun()).notes().size());
+    assertEquals(1, kafka.copyRecords("hashed", CopyOptions.to("copies").dryRun()).notes().size());
     kafka.copyRecords("hashed", CopyOptions.to("copies").partitioner("librdkafka"));
     assertEquals(3, kafka.records("copies").get(0).partition());
   }

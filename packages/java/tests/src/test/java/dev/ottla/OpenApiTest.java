@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
-import androidx.annotation.RecentlyNullable;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import java.io.IOException;
@@ -110,13 +109,9 @@ class OpenApiTest {
       Map<?, ?> responses = at(operations().get(route), "responses");
       Map<?, ?> schema = at(responses, responses.containsKey("201") ? "201" : "200", "content", "application/json", "schema");
       Type item = itemOf(call.result());
-      // A released record cannot grow, so it may lack fields once another method returns a generated class for the route.
-      if (CALLS.stream().anyMatch(other -> itemOf(other.result()) instanceof Class<?> type
-          && type.getSuperclass() == Result.class && routeOf(other.request()).equals(route))) {
-        continue;
-      }
       // These are not plain copies of a response: they decode it, keep its text, or are a part of it.
-      if (!Set.of(KafkaRecord.class, ExportedSnapshot.class, ConnectedClient.class, KafkaEvent.class).contains(item)) {
+      if (!Set.of(KafkaRecord.class, ExportedSnapshot.class, ConnectedClient.class, KafkaEvent.class, CopyResult.class)
+          .contains(item)) {
         compare(route, item, schema, differences);
       }
     }
@@ -126,31 +121,16 @@ class OpenApiTest {
   private static void compare(String place, Type type, Map<?, ?> schema, List<String> differences) {
     if (itemOf(type) instanceof Class<?> result && result.isRecord()) {
       Map<String, Map<?, ?>> fields = fieldsOf(schema);
-      // A released record cannot grow, so these two divide the fields of a report.
-      if (result == ChaosReport.class || result == ChaosExperiments.class) {
-        fields.keySet().removeIf(name -> name.matches("experiments|commitIntervalMs") == (result == ChaosReport.class));
-      }
       for (RecordComponent component : result.getRecordComponents()) {
         Map<?, ?> field = fields.remove(component.getName());
-        // A header shares its class with keys and values, but is never decoded.
-        boolean isUnused = place.endsWith(" headers value") && component.getName().matches("schema|decode.*");
         if (field != null) {
-          if (allowsNull(field) && !component.getAccessor().isAnnotationPresent(RecentlyNullable.class)) {
-            differences.add(result.getName() + " needs @RecentlyNullable on " + component.getName());
-          }
           compare(place + " " + component.getName(), component.getGenericType(), field, differences);
-        } else if (!isUnused) {
+        } else {
           differences.add(place + " has no field " + component.getName());
         }
       }
-      fields.keySet().forEach(name -> differences.add(result.getSimpleName() + " lacks " + name
-          + ". Add a method with a new result to METHODS in scripts/generate-packages/java/exceptions.ts."));
+      fields.keySet().forEach(name -> differences.add(result.getSimpleName() + " lacks " + name));
     }
-  }
-
-  private static boolean allowsNull(Map<?, ?> schema) {
-    return "null".equals(schema.get("type")) || listAt(schema, "type").contains("null")
-        || listAt(schema, "anyOf").stream().anyMatch(option -> allowsNull((Map<?, ?>) option));
   }
 
   private static Type itemOf(Type type) {

@@ -108,7 +108,7 @@ class SchemasTest {
         .topic(new NewTopic("lists").records(new ProduceOptions().valueSchema("a"), NewRecord.of("[]")));
     try (Ottla kafka = builder.start()) {
       assertEquals(List.of(), kafka.records("lists", DECODED).get(0).decodedValue());
-      assertEquals(List.of(new SchemaDetails.Referrer("a", 1)), kafka.schema("z").referencedBy());
+      assertEquals(List.of(new SubjectVersion("a", 1)), kafka.schema("z").referencedBy());
       kafka.registerSchema("later", NewSchema.avro("\"int\""));
       kafka.reset();
       assertEquals(3, kafka.schemas().size());

@@ -65,7 +65,7 @@ class SecurityTest {
   @Test
   void logsInWithTheOnlyMechanismOfAUser(Ottla kafka) throws Exception {
     kafka.setUser("dave", "secret", new UserOptions().mechanism(SCRAM_SHA_512).iterations(5000));
-    ScramUser dave = new ScramUser("dave", List.of(new ScramUser.Credential(SCRAM_SHA_512, 5000)));
+    ScramUser dave = new ScramUser("dave", List.of(new ScramCredential(SCRAM_SHA_512, 5000)));
     assertTrue(kafka.users().contains(dave));
     OttlaException refused =
         assertFails("OTTLA_INVALID_ARGUMENT", "4096", () -> kafka.setUser("dave", "hunter2", new UserOptions().iterations(1)));

@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
-import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -99,7 +98,6 @@ class StartOptionsTest {
 
   @Test
   void emulatesARelease() {
-    assertNull(new ClusterStatus(List.of(), List.of(), null, true, true, true).emulatedRelease());
     try (Ottla kafka = Ottla.builder().emulate("3.9.1").start()) {
       assertEquals("3.9", kafka.cluster().emulatedRelease());
     }

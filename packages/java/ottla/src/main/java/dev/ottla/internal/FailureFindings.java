@@ -2,7 +2,6 @@ package dev.ottla.internal;
 
 import dev.ottla.ControlApi;
 import dev.ottla.ExplainOptions;
-import dev.ottla.OttlaException;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
@@ -17,7 +16,7 @@ public final class FailureFindings {
 
   /** An explanation that fails or is slow is left out, so that it cannot hide the test's own failure. */
   public static Optional<String> of(ControlApi broker) {
-    FutureTask<String> call = new FutureTask<>(() -> relevantText(broker));
+    FutureTask<String> call = new FutureTask<>(() -> broker.explain(new ExplainOptions().relevant(true)).text());
     Thread thread = new Thread(call, "ottla-explain");
     thread.setDaemon(true);
     thread.start();
@@ -37,18 +36,6 @@ public final class FailureFindings {
       if (wasInterrupted) {
         Thread.currentThread().interrupt();
       }
-    }
-  }
-
-  private static String relevantText(ControlApi broker) {
-    try {
-      return broker.explain(new ExplainOptions().relevant(true)).text();
-    } catch (OttlaException e) {
-      // An older broker or image refuses the option.
-      if (!e.code().equals("OTTLA_INVALID_ARGUMENT")) {
-        throw e;
-      }
-      return broker.explain().text();
     }
   }
 }
