@@ -11,6 +11,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.net.InetAddress;
+import java.net.NetworkInterface;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.file.Files;
@@ -28,18 +29,10 @@ import org.junit.jupiter.api.io.TempDir;
 
 @Timeout(300)
 class StartOptionsTest {
-  /** Without ::1 a test returns early, because a skipped test fails the run of this suite. */
-  private static boolean hasIpv6() {
-    try (ServerSocket socket = new ServerSocket(0, 0, InetAddress.getByName("::1"))) {
-      return socket.isBound();
-    } catch (IOException e) {
-      return false;
-    }
-  }
-
   @Test
   void listensOnBothLoopbackAddresses() throws Exception {
-    if (!hasIpv6()) {
+    // An assumption would skip the test, which fails the run of this suite.
+    if (NetworkInterface.getByInetAddress(InetAddress.getByName("::1")) == null) {
       return;
     }
     try (Ottla kafka = Ottla.builder().start()) {

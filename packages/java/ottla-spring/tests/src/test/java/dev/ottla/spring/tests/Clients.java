@@ -75,15 +75,6 @@ final class Clients {
     throw new IllegalStateException("There are no free ports between 7000 and 9000.");
   }
 
-  /** Without ::1 a test returns early, because a skipped test fails the run of this suite. */
-  static boolean hasIpv6() {
-    try (ServerSocket socket = new ServerSocket(0, 0, InetAddress.getByName("::1"))) {
-      return socket.isBound();
-    } catch (IOException e) {
-      return false;
-    }
-  }
-
   static boolean isFree(int port) {
     try (ServerSocket socket = new ServerSocket(port, 0, InetAddress.getLoopbackAddress())) {
       return socket.isBound();

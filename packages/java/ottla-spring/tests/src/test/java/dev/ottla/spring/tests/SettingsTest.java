@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.ottla.FaultRule;
 import dev.ottla.spring.EmbeddedOttlaBroker;
 import java.net.InetAddress;
+import java.net.NetworkInterface;
 import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -74,7 +75,8 @@ class SettingsTest {
 
   @Test
   void servesOnBothLoopbackAddressesUnlessListenersAreGiven() throws Exception {
-    if (!Clients.hasIpv6()) {
+    // An assumption would skip the test, which fails the run of this suite.
+    if (NetworkInterface.getByInetAddress(InetAddress.getByName("::1")) == null) {
       return;
     }
     List<EmbeddedOttlaBroker> started =
@@ -91,7 +93,8 @@ class SettingsTest {
 
   @Test
   void warnsIfAnotherProgramHasAForwardedPortOnIpv6(CapturedOutput output) throws Exception {
-    if (!Clients.hasIpv6()) {
+    // An assumption would skip the test, which fails the run of this suite.
+    if (NetworkInterface.getByInetAddress(InetAddress.getByName("::1")) == null) {
       return;
     }
     try (ServerSocket other = new ServerSocket(port, 0, InetAddress.getByName("::1"))) {

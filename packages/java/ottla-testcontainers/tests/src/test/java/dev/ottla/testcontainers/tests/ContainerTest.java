@@ -5,12 +5,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.ottla.Ottla;
 import dev.ottla.testcontainers.OttlaContainer;
-import java.io.IOException;
 import java.io.InputStream;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.net.InetAddress;
-import java.net.ServerSocket;
+import java.net.NetworkInterface;
 import java.net.Socket;
 import java.net.URI;
 import java.nio.file.Files;
@@ -139,18 +138,10 @@ class ContainerTest {
     }
   }
 
-  /** Without ::1 a test returns early, because a skipped test fails the run of this suite. */
-  private static boolean hasIpv6() {
-    try (ServerSocket socket = new ServerSocket(0, 0, InetAddress.getByName("::1"))) {
-      return socket.isBound();
-    } catch (IOException e) {
-      return false;
-    }
-  }
-
   @Test
   void listensOnBothLoopbackAddresses() throws Exception {
-    if (!hasIpv6()) {
+    // An assumption would skip the test, which fails the run of this suite.
+    if (NetworkInterface.getByInetAddress(InetAddress.getByName("::1")) == null) {
       return;
     }
     try (OttlaContainer plain = new OttlaContainer(); OttlaContainer secured = new OttlaContainer()
