@@ -41,7 +41,6 @@ func (b *Broker) RecordAt(ctx context.Context, topic string, options RecordAtOpt
 		"offset":      &options.Offset,
 		"maxBytes":    options.MaxBytes,
 		"decode":      options.Decode,
-		"expandAny":   options.ExpandAny,
 		"formatTimes": options.FormatTimes,
 	}))
 }
@@ -316,10 +315,8 @@ func (b *Broker) FinishCrash(ctx context.Context, id string, number int) error {
 }
 
 // Advice lists what is risky in how the clients behave.
-func (b *Broker) Advice(ctx context.Context, options AdviceOptions) ([]Advice, error) {
-	return fetch[[]Advice](ctx, b, get("advice").withQuery(query{
-		"shortcuts": options.Shortcuts,
-	}))
+func (b *Broker) Advice(ctx context.Context) ([]Advice, error) {
+	return fetch[[]Advice](ctx, b, get("advice"))
 }
 
 // Explain: Explain why consumers get no records.

@@ -58,8 +58,6 @@ type PageOptions struct {
 	Filter string `json:"filter,omitempty"`
 	// OldestFirst makes the pages run from the start of the topic, or from Offset or Timestamp, toward newer records.
 	OldestFirst bool `json:"-"`
-	// ExpandAny gives a Protobuf Any its JSON form if any subject declares its type.
-	ExpandAny bool `json:"expandAny,omitempty"`
 	// Columns holds up to 10 expressions, such as value.total, to evaluate for each record. An export has none.
 	Columns []string `json:"columns,omitempty"`
 	// FormatTimes, with Decode, shows Avro's dates and times as ISO 8601 text. Filter, Search and exports keep the numbers.

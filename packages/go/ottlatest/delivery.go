@@ -34,8 +34,6 @@ type DeliveryCheck struct {
 	Filter string `json:"filter,omitempty"`
 	// Ordered says whether a change of order within a key is a violation. It defaults to true only with To.
 	Ordered *bool `json:"ordered,omitempty"`
-	// ExpandAny gives a Protobuf Any its JSON form if any subject declares its type.
-	ExpandAny bool `json:"expandAny,omitempty"`
 }
 
 // VerifyDelivery compares an application's output with its input. A violation has the code [CodeDeliveryViolated].

@@ -27,6 +27,7 @@ const (
 	CodeLimitExceeded    Code = "OTTLA_LIMIT_EXCEEDED"
 	CodeFaultNotHit      Code = "OTTLA_FAULT_NOT_HIT"
 	CodeDeliveryViolated Code = "OTTLA_DELIVERY_VIOLATED"
+	CodeCrashSurvived    Code = "OTTLA_CRASH_SURVIVED"
 	CodeRequestFailed    Code = "OTTLA_REQUEST_FAILED"
 	CodeNoSuchBroker     Code = "OTTLA_NO_SUCH_BROKER"
 	CodeNotRunning       Code = "OTTLA_NOT_RUNNING"

@@ -234,9 +234,9 @@ func (k *Kafka) VerifyFaults() {
 }
 
 // Advice lists what is risky in how the clients behave.
-func (k *Kafka) Advice(options AdviceOptions) []Advice {
+func (k *Kafka) Advice() []Advice {
 	k.t.Helper()
-	result, err := k.broker.Advice(context.Background(), options)
+	result, err := k.broker.Advice(context.Background())
 	k.check(err)
 	return result
 }

@@ -203,8 +203,6 @@ type RecordsOptions struct {
 	KeySchema, ValueSchema string
 	// KeyMessage and ValueMessage name Protobuf messages. They default to the first message of the schema.
 	KeyMessage, ValueMessage string
-	// ExpandAny gives a Protobuf Any its JSON form if any subject declares its type. It implies Decode.
-	ExpandAny bool
 }
 
 // Produce writes records, and returns their positions when all in-sync replicas have them. A call is not atomic.
@@ -237,7 +235,6 @@ func (b *Broker) Records(ctx context.Context, topic string, options RecordsOptio
 		"max":       options.Max,
 		"decode":    options.Decode,
 		"filter":    options.Filter,
-		"expandAny": options.ExpandAny,
 	}
 	parameters["keySchema"], parameters["keyMessage"] = options.KeySchema, options.KeyMessage
 	parameters["valueSchema"], parameters["valueMessage"] = options.ValueSchema, options.ValueMessage

@@ -25,8 +25,6 @@ type ProduceOptions struct {
 	// Partitioner hashes keys like java (the default, as in franz-go), librdkafka or sarama, or like a value of
 	// librdkafka's partitioner setting. It must match the topic's other producers, or a tombstone misses its key.
 	Partitioner string
-	// ExpandAny gives a Protobuf Any its JSON form if any subject declares its type.
-	ExpandAny bool
 }
 
 // fields returns the options that are set, by their names in the HTTP API.
@@ -46,7 +44,6 @@ func (o ProduceOptions) fields() map[string]any {
 	set("compression", o.Compression)
 	set("spread", o.Spread)
 	set("partitioner", o.Partitioner)
-	set("expandAny", o.ExpandAny)
 	if o.SchemaIDInHeader {
 		fields["schemaIdIn"] = "header"
 	}

@@ -151,9 +151,6 @@ type CopyOptions struct {
 	To string `json:"to"`
 	// Filter is a CEL expression that a record must match, such as value.total > 10 && headers.source == "test".
 	Filter string `json:"filter,omitempty"`
-	// ExpandAny gives a Protobuf Any its JSON form if any subject declares its type, even one that the schema does not
-	// import.
-	ExpandAny bool `json:"expandAny,omitempty"`
 	// Search: Plain text that a key, a value or a header must contain, in upper or lower case.
 	Search string `json:"search,omitempty"`
 	// Partition reads only this partition.
@@ -211,9 +208,6 @@ type RecordAtOptions struct {
 	MaxBytes int
 	// Decode decodes the keys and values that name a registered schema, and those of internal topics.
 	Decode bool
-	// ExpandAny gives a Protobuf Any its JSON form if any subject declares its type, even one that the schema does not
-	// import.
-	ExpandAny bool
 	// FormatTimes: With decode, shows Avro's dates and times as ISO 8601 text. A filter and a search still see their
 	// numbers.
 	FormatTimes bool
@@ -304,9 +298,6 @@ type TailOptions struct {
 	Limit int `json:"limit,omitempty"`
 	// Decode decodes the keys and values that name a registered schema. Search then also matches their decoded text.
 	Decode bool `json:"decode,omitempty"`
-	// ExpandAny gives a Protobuf Any its JSON form if any subject declares its type, even one that the schema does not
-	// import.
-	ExpandAny bool `json:"expandAny,omitempty"`
 	// Columns holds up to 10 expressions, such as value.customer.name, to evaluate for each record.
 	Columns []string `json:"columns,omitempty"`
 	// FormatTimes: With decode, shows Avro's dates and times as ISO 8601 text. A filter and a search still see their
@@ -534,9 +525,6 @@ type Condition struct {
 	Leaders bool `json:"leaders,omitempty"`
 	// Filter is an expression that a committed record of the topic must match, such as value.total > 10.
 	Filter string `json:"filter,omitempty"`
-	// ExpandAny gives a Protobuf Any its JSON form if any subject declares its type, even one that the schema does not
-	// import.
-	ExpandAny bool `json:"expandAny,omitempty"`
 	// AtLeast waits until the topic has this many committed records, or matches of filter.
 	AtLeast int `json:"atLeast,omitempty"`
 	// Timeout defaults to the [WaitTimeout] option.
@@ -1162,12 +1150,6 @@ type SchemaExample struct {
 type SchemaExampleOptions struct {
 	// Message is the Protobuf message. Defaults to the first one.
 	Message string
-}
-
-// AdviceOptions holds the options of [Broker.Advice].
-type AdviceOptions struct {
-	// Shortcuts says whether to also list the calls that fail on Apache Kafka, and succeeded only because of a shortcut.
-	Shortcuts *bool
 }
 
 // Finding is one reason why a consumer may get no records.

@@ -106,7 +106,7 @@ export const HAND_WRITTEN: Record<string, readonly string[]> = {
   addPartitions: ['count', 'total'],
   describeSchema: ['version'],
   listTopics: ['internal'],
-  readRecord: ['maxBytes', 'decode', 'expandAny', 'formatTimes'],
+  readRecord: ['maxBytes', 'decode', 'formatTimes'],
   stopChaos: ['afterFaults', 'timeoutMs'],
   topicStatistics: ['internal', 'topic'],
   waitForCrash: ['timeoutMs'],
@@ -198,8 +198,7 @@ export const ENUMS: Record<string, string> = {
 };
 
 /** The boolean fields whose setters take no argument. */
-export const FLAGS =
-  /^(decode|disconnect|dryRun|expandAny|formatTimes|hold|keepPartitions|keepTimestamps|leaders|spread)$/;
+export const FLAGS = /^(decode|disconnect|dryRun|formatTimes|hold|keepPartitions|keepTimestamps|leaders|spread)$/;
 
 /** The integer fields that are an `int`. Any other is a `long`, unless it is a time. */
 export const INTS =

@@ -42,11 +42,9 @@ public sealed interface BrowseApi permits ControlApi {
     return recordAt(topic, Map.of("partition", partition, "offset", offset, "decode", true));
   }
 
-  /** Like {@link #decodedRecordAt(String, int, long)}, with {@link PageQuery#expandAny} and {@link PageQuery#formatTimes}. */
-  default BrowsedRecord decodedRecordAt(String topic, int partition, long offset, boolean expandAny, boolean formatTimes) {
-    return recordAt(
-        topic,
-        Map.of("partition", partition, "offset", offset, "decode", true, "expandAny", expandAny, "formatTimes", formatTimes));
+  /** Like {@link #decodedRecordAt(String, int, long)}, with {@link PageQuery#formatTimes}. */
+  default BrowsedRecord decodedRecordAt(String topic, int partition, long offset, boolean formatTimes) {
+    return recordAt(topic, Map.of("partition", partition, "offset", offset, "decode", true, "formatTimes", formatTimes));
   }
 
   private BrowsedRecord recordAt(String topic, Map<String, ?> query) {

@@ -27,12 +27,6 @@ public final class CopyOptions extends Fields {
     return this;
   }
 
-  /** Gives a Protobuf Any its JSON form if any subject declares its type, even one that the schema does not import. */
-  public CopyOptions expandAny() {
-    set("expandAny", true);
-    return this;
-  }
-
   /** Plain text that a key, a value or a header must contain, in upper or lower case. */
   public CopyOptions search(String search) {
     set("search", search);

@@ -21,9 +21,4 @@ public sealed interface DeliveryApi permits ControlApi {
   default List<Advice> advice() {
     return bindList(http(this).get("/advice"), Advice.class);
   }
-
-  /** Lists what is risky in how the clients behave, with the setting to change. */
-  default List<Advice> advice(AdviceOptions options) {
-    return bindList(http(this).get("/advice", options.toJson()), Advice.class);
-  }
 }

@@ -72,10 +72,4 @@ public final class DeliveryCheck extends Fields {
     set("ordered", ordered);
     return this;
   }
-
-  /** Gives a Protobuf Any its JSON form if any subject declares its type, even one that the schema does not import. */
-  public DeliveryCheck expandAny() {
-    set("expandAny", true);
-    return this;
-  }
 }

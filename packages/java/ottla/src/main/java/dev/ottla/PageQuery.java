@@ -50,12 +50,6 @@ public final class PageQuery extends Fields {
     return this;
   }
 
-  /** Gives a Protobuf Any its JSON form if any subject declares its type, even one that the schema does not import. */
-  public PageQuery expandAny() {
-    set("expandAny", true);
-    return this;
-  }
-
   /** Continues after the page that had this cursor. */
   public PageQuery cursor(String cursor) {
     set("cursor", cursor);

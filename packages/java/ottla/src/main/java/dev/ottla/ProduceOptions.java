@@ -84,10 +84,4 @@ public final class ProduceOptions extends Fields {
     set("valueMessage", valueMessage);
     return this;
   }
-
-  /** Gives a Protobuf Any its JSON form if any subject declares its type, even one that the schema does not import. */
-  public ProduceOptions expandAny() {
-    set("expandAny", true);
-    return this;
-  }
 }

@@ -96,10 +96,4 @@ public final class RecordQuery extends Fields {
     set("valueMessage", valueMessage);
     return this;
   }
-
-  /** Gives a Protobuf Any its JSON form if any subject declares its type, even one that the schema does not import. */
-  public RecordQuery expandAny() {
-    set("expandAny", true);
-    return this;
-  }
 }

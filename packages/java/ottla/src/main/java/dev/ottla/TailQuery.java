@@ -52,12 +52,6 @@ public final class TailQuery extends Fields {
     return this;
   }
 
-  /** Gives a Protobuf Any its JSON form if any subject declares its type, even one that the schema does not import. */
-  public TailQuery expandAny() {
-    set("expandAny", true);
-    return this;
-  }
-
   /**
    * CEL expressions, such as value.customer.name, whose results are returned with each record. There can be up to 10,
    * and an export has none.

@@ -51,12 +51,6 @@ public final class WaitCondition extends Fields {
     return this;
   }
 
-  /** Gives a Protobuf Any its JSON form if any subject declares its type, even one that the schema does not import. */
-  public WaitCondition expandAny() {
-    set("expandAny", true);
-    return this;
-  }
-
   /** Waits until the topic has this many committed records, or matches of filter. */
   public WaitCondition atLeast(int atLeast) {
     set("atLeast", atLeast);
