@@ -12,22 +12,15 @@ import { type AlterConfigsRequest, alterConfigsRequest, alterConfigsResponse } f
 import {
   type AlterConfigsResult,
   allFailed,
-  assemble,
   brokerConfigsProblem,
   brokerNameProblem,
   configsProblem,
   invalidRequest,
   isStoredResourceType,
-  repeatedResourceProblem,
-  repeatedResources,
 } from './admin/alter-configs-preprocess.ts';
+import { alterResources } from './admin/alter-resources.ts';
 import { configAccess, configDenial } from './admin/config-access.ts';
-import {
-  type EmulatedConfigServices,
-  keepingMinIsr,
-  missingResourceType,
-  zooKeeperValueProblem,
-} from './admin/emulated-configs.ts';
+import { type EmulatedConfigServices, zooKeeperValueProblem } from './admin/emulated-configs.ts';
 import type { Problem } from './admin/logger-levels.ts';
 import type { Handler } from './handler.ts';
 import type { ForwardedClient } from './pipeline/forwarded-requests.ts';
@@ -55,25 +48,12 @@ export function alterConfigsHandler(
     request: alterConfigsRequest,
     response: alterConfigsResponse,
     access: configAccess('ALTER_CONFIGS'),
-    async handle(request, context) {
-      const { resources, validateOnly } = request;
-      const repeated = repeatedResources(resources);
-      const refused = new Map<Resource, Problem>();
-      for (const resource of resources) {
-        if (resources.length > 1 && services.timeBudget.isSpent()) await services.timeBudget.nextIteration();
-        const problem = repeated.has(resource)
-          ? repeatedResourceProblem
-          : (missingResourceType(services, resource) ??
-            (await resourceProblem(services, resource, context.permissions)));
-        if (problem !== null) refused.set(resource, problem);
-      }
-      const remaining = resources
-        .filter((resource) => !refused.has(resource))
-        .map((resource) => keepingMinIsr(services.brokerConfig, resource, 'deleted'));
-      const results =
-        remaining.length === 0 ? [] : await services.controller.alterConfigs(remaining, { validateOnly }, context);
-      return assemble(resources, refused, results);
-    },
+    handle: ({ resources, validateOnly }, context) =>
+      alterResources(services, resources, {
+        omitted: 'deleted',
+        problemOf: (resource) => resourceProblem(services, resource, context.permissions),
+        forward: (remaining) => services.controller.alterConfigs(remaining, { validateOnly }, context),
+      }),
     failed: (request, error, message) => allFailed(request, error, message),
   };
 }

@@ -25,6 +25,7 @@ import {
   isStoredResourceType,
   nodeIdProblem,
   type ResourceName,
+  repeatedResourceProblem,
 } from './admin/alter-configs-preprocess.ts';
 import { configAccess, configDenial } from './admin/config-access.ts';
 import { alterLoggerLevels, type LoggerLevels, type Problem } from './admin/logger-levels.ts';
@@ -79,7 +80,6 @@ export function controllerIncrementalAlterConfigsHandler(services: {
 }
 
 const knownResourceTypes: readonly number[] = Object.values(configResourceType);
-const repeatedResourceProblem = invalidRequest('The request lists this resource more than once. List it once.');
 
 /** `localResults` holds the resources that this node has already applied or rejected. */
 async function alter<R extends ResourceName>(

@@ -19,23 +19,16 @@ import {
 import {
   type AlterConfigsResult,
   allFailed,
-  assemble,
   brokerConfigsProblem,
   brokerNameProblem,
   configsProblem,
   invalidRequest,
   isStoredResourceType,
   nodeIdProblem,
-  repeatedResourceProblem,
-  repeatedResources,
 } from './admin/alter-configs-preprocess.ts';
+import { alterResources } from './admin/alter-resources.ts';
 import { configAccess, configDenial } from './admin/config-access.ts';
-import {
-  type EmulatedConfigServices,
-  keepingMinIsr,
-  missingResourceType,
-  zooKeeperValueProblem,
-} from './admin/emulated-configs.ts';
+import { type EmulatedConfigServices, zooKeeperValueProblem } from './admin/emulated-configs.ts';
 import { alterLoggerLevels, type LoggerLevels, type Problem } from './admin/logger-levels.ts';
 import type { Handler } from './handler.ts';
 import type { ForwardedClient } from './pipeline/forwarded-requests.ts';
@@ -64,29 +57,12 @@ export function incrementalAlterConfigsHandler(
     request: incrementalAlterConfigsRequest,
     response: incrementalAlterConfigsResponse,
     access: configAccess('ALTER_CONFIGS'),
-    async handle(request, context) {
-      const { resources, validateOnly } = request;
-      const repeated = repeatedResources(resources);
-      // A null value means that this broker has applied the resource's changes, so they are not sent to the controller.
-      const localResults = new Map<Resource, Problem | null>();
-      for (const resource of resources) {
-        if (resources.length > 1 && services.timeBudget.isSpent()) await services.timeBudget.nextIteration();
-        const isLogger = resource.resourceType === configResourceType.BROKER_LOGGER;
-        const problem = repeated.has(resource)
-          ? repeatedResourceProblem
-          : (missingResourceType(services, resource) ??
-            (await resourceProblem(services, resource, validateOnly, context.permissions)));
-        if (problem !== null || isLogger) localResults.set(resource, problem);
-      }
-      const remaining = resources
-        .filter((resource) => !localResults.has(resource))
-        .map((resource) => keepingMinIsr(services.brokerConfig, resource, 'kept'));
-      const results =
-        remaining.length === 0
-          ? []
-          : await services.controller.incrementalAlterConfigs(remaining, { validateOnly }, context);
-      return assemble(resources, localResults, results);
-    },
+    handle: ({ resources, validateOnly }, context) =>
+      alterResources(services, resources, {
+        omitted: 'kept',
+        problemOf: (resource) => resourceProblem(services, resource, validateOnly, context.permissions),
+        forward: (remaining) => services.controller.incrementalAlterConfigs(remaining, { validateOnly }, context),
+      }),
     failed: (request, error, message) => allFailed(request, error, message),
   };
 }

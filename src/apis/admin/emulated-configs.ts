@@ -14,7 +14,7 @@ export interface EmulatedConfigServices {
   readonly events?: EventSink;
 }
 
-interface ChangedResource extends ResourceName {
+export interface ChangedResource extends ResourceName {
   readonly configs: readonly {
     readonly name: string;
     readonly value: string | null;
