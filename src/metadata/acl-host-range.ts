@@ -2,6 +2,7 @@
  * Parses the CIDR ranges that an ACL can have as its host. It accepts every spelling that Apache Kafka stores, because
  * a Deny ACL that Kafka wrote must not lose its effect here.
  */
+import { ipv4Octets, ipv6Groups } from '../base/ip-text.ts';
 
 export interface IpAddress {
   readonly bitCount: 32 | 128;
@@ -14,7 +15,6 @@ export interface HostRange {
   readonly prefixLength: number;
 }
 
-const IPV6_GROUPS = 8;
 /** The first 96 bits of an IPv4-mapped IPv6 address. */
 const IPV4_MAPPED_PREFIX = 0xffffn;
 
@@ -42,35 +42,8 @@ export function parseHostRange(text: string): HostRange | string {
 /** Returns null if the text is not an IP address. An IPv6 address may have brackets and a zone id. */
 export function parseIpAddress(text: string): IpAddress | null {
   const isIpv6 = text.includes(':');
-  const bits = isIpv6 ? ipv6Bits(text.replace(/^\[(.*)\]$/, '$1').replace(/%[\w.-]{1,64}$/, '')) : ipv4Bits(text);
-  return bits === null ? null : { bitCount: isIpv6 ? 128 : 32, bits };
-}
-
-function ipv4Bits(text: string): bigint | null {
-  if (!/^\d{1,3}(\.\d{1,3}){3}$/.test(text)) return null;
-  const octets = text.split('.').map(Number);
-  return octets.some((octet) => octet > 0xff) ? null : joined(octets, 8n);
-}
-
-function ipv6Bits(text: string): bigint | null {
-  const halves = withoutIpv4Suffix(text)
-    .split('::')
-    .map((half) => (half === '' ? [] : half.split(':')));
-  const [head = [], tail = []] = halves;
-  const zeroCount = IPV6_GROUPS - head.length - tail.length;
-  // `::` may appear once, and stands for at least one group.
-  if (halves.length > 2 || (halves.length === 2 ? zeroCount < 1 : zeroCount !== 0)) return null;
-  const groups = [...head, ...Array<string>(zeroCount).fill('0'), ...tail];
-  if (!groups.every((group) => /^0*[\da-f]{1,4}$/i.test(group))) return null;
-  const values = groups.map((group) => Number.parseInt(group, 16));
-  return joined(values, 16n);
-}
-
-/** Rewrites the dotted form of the last 32 bits, as in `64:ff9b::10.0.0.1`, as two groups. */
-function withoutIpv4Suffix(text: string): string {
-  const start = text.lastIndexOf(':') + 1;
-  const bits = ipv4Bits(text.slice(start));
-  return bits === null ? text : `${text.slice(0, start)}${(bits >> 16n).toString(16)}:${(bits & 0xffffn).toString(16)}`;
+  const parts = isIpv6 ? ipv6Groups(text.replace(/^\[(.*)\]$/, '$1').replace(/%[\w.-]{1,64}$/, '')) : ipv4Octets(text);
+  return parts === null ? null : { bitCount: isIpv6 ? 128 : 32, bits: joined(parts, isIpv6 ? 16n : 8n) };
 }
 
 function joined(values: readonly number[], bitsPerValue: bigint): bigint {

@@ -5,6 +5,7 @@
  */
 
 import type { Clock, Timer } from '../../base/clock.ts';
+import { bytesOfGroups, ipv6Groups } from '../../base/ip-text.ts';
 import { sleep } from '../../base/sleep.ts';
 import type { Controller } from '../../controller/controller.ts';
 import type { ControllerChannel } from '../../peers/controller-channel.ts';
@@ -137,16 +138,6 @@ function encodeAddress(address: string): Buffer {
   // An IPv4 address may be in IPv4-mapped IPv6 form (`::ffff:127.0.0.1`).
   const ipv4 = /^(?:::ffff:)?(\d+\.\d+\.\d+\.\d+)$/.exec(address)?.[1];
   if (ipv4 !== undefined) return Buffer.from(ipv4.split('.').map(Number));
-  const bytes = Buffer.alloc(16);
-  const [head = '', tail] = address.split('%')[0]!.split('::');
-  const groups = (text: string): number[] =>
-    text === '' ? [] : text.split(':').map((group) => Number.parseInt(group, 16));
-  groups(head).forEach((group, index) => {
-    bytes.writeUInt16BE(group, 2 * index);
-  });
-  const last = groups(tail ?? '');
-  last.forEach((group, index) => {
-    bytes.writeUInt16BE(group, 16 - 2 * (last.length - index));
-  });
-  return bytes;
+  const groups = ipv6Groups(address.split('%')[0]!);
+  return groups === null ? Buffer.alloc(16) : bytesOfGroups(groups);
 }

@@ -1,4 +1,5 @@
 /** Encodes the names in a generated certificate: the subject and the subject alternative names. */
+import { bytesOfGroups, ipv6Groups } from '../../base/ip-text.ts';
 import { encode, encodeOid, encodeSequence, Tag } from './der.ts';
 
 const COMMON_NAME = { oid: '2.5.4.3', tag: Tag.UTF8_STRING };
@@ -58,17 +59,7 @@ function encodeHost(host: string): Buffer {
     throw new RangeError(`"${host}" cannot be named in a certificate. Use a DNS name or an IP address.`);
   }
   const { hostname } = new URL(url);
-  if (hostname.startsWith('[')) return encode(IP_ADDRESS, ipv6Bytes(hostname.slice(1, -1)));
+  if (hostname.startsWith('[')) return encode(IP_ADDRESS, bytesOfGroups(ipv6Groups(hostname.slice(1, -1))!));
   if (/^[\d.]+$/.test(hostname)) return encode(IP_ADDRESS, Buffer.from(hostname.split('.').map(Number)));
   return encode(DNS_NAME, Buffer.from(hostname.replace(/\.$/, '')));
-}
-
-function ipv6Bytes(address: string): Buffer {
-  const [head = '', tail = ''] = address.split('::').map((half) =>
-    half
-      .split(':')
-      .map((group) => group.padStart(4, '0'))
-      .join(''),
-  );
-  return Buffer.from(head.padEnd(32 - tail.length, '0') + tail, 'hex');
 }
