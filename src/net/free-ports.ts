@@ -89,18 +89,20 @@ export class FreePorts {
 
 /** Whether this port of 127.0.0.1 can currently be bound. */
 export async function isFree(port: number): Promise<boolean> {
-  const server = await listenOn(port);
-  if (server instanceof Error) return false;
-  await new Promise((resolve) => server.close(resolve));
-  return true;
+  return (await bindError(port)) === null;
 }
 
 /** A broker also listens on ::1, where clients of `localhost` would otherwise reach another program. */
 async function isTakenOnIpv6(port: number): Promise<boolean> {
-  const server = await listenOn(port, '::1');
-  if (server instanceof Error) return (server as NodeJS.ErrnoException).code === 'EADDRINUSE';
+  return (await bindError(port, '::1'))?.code === 'EADDRINUSE';
+}
+
+/** Binds the port and releases it again. Returns null if that worked. */
+async function bindError(port: number, host?: string): Promise<NodeJS.ErrnoException | null> {
+  const server = await listenOn(port, host);
+  if (server instanceof Error) return server;
   await new Promise((resolve) => server.close(resolve));
-  return false;
+  return null;
 }
 
 /** Listens on the port, or returns why it cannot be bound. The server does not keep the process alive. */
