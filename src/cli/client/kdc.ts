@@ -1,11 +1,8 @@
 /** `ottla kdc` */
+
 import type { Command } from 'commander';
-import {
-  formatKdcDuration,
-  parseClockOffset,
-  parseLifetime,
-  parseTicketLifetime,
-} from '../../toolkit/control-api/kdc/kdc-durations.ts';
+import { parseClockOffset, parseLifetime, parseTicketLifetime } from '../../toolkit/control-api/kdc/kdc-durations.ts';
+import { formatDuration } from '../../toolkit/control-api/time/duration.ts';
 import type { KdcChange } from '../../toolkit/public/kerberos.ts';
 import { addExamples, defaultSubcommand, type Select } from './client-command.ts';
 import type { Context } from './context.ts';
@@ -69,7 +66,7 @@ export function defineKdc(kdc: Command, select: Select): void {
 
 async function status({ http, output }: Context): Promise<void> {
   const kdc = await http('kdc', {});
-  const durations = [kdc.ticketLifetimeMs, kdc.renewLifetimeMs, kdc.clockOffsetMs].map(formatKdcDuration);
+  const durations = [kdc.ticketLifetimeMs, kdc.renewLifetimeMs, kdc.clockOffsetMs].map(formatDuration);
   const columns = ['REALM', 'ADDRESS', 'STATE', 'LIFETIME', 'RENEWABLE', 'CLOCK OFFSET'];
   const rows = [[kdc.realm, kdc.kdcAddress, kdc.running ? 'running' : 'stopped', ...durations]];
   await output.result(kdc, output.table({ columns, rows }, ''));

@@ -3,12 +3,12 @@ import { formatDuration } from '../../../src/toolkit/console/ui/format.ts';
 
 it.each([
   [null, '–'],
-  [-5000, '0s'],
-  [999, '0s'],
+  [-5000, '0'],
+  [999, '999ms'],
   [60_000, '1m'],
-  [119_999, '1m 59s'],
-  [3_605_000, '1h'],
-  [90_061_000, '1d 1h'],
+  [119_999, '1m59s'],
+  [3_605_000, '1h5s'],
+  [90_061_000, '1d1h1m1s'],
 ])('shows a duration of %s ms as %s', (durationMs, text) => {
   expect(formatDuration(durationMs)).toBe(text);
 });

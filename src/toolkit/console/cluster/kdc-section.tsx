@@ -1,11 +1,7 @@
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
-import {
-  formatKdcDuration,
-  parseClockOffset,
-  parseLifetime,
-  parseTicketLifetime,
-} from '../../control-api/kdc/kdc-durations.ts';
+import { parseClockOffset, parseLifetime, parseTicketLifetime } from '../../control-api/kdc/kdc-durations.ts';
+import { formatDuration } from '../../control-api/time/duration.ts';
 import type { KdcStatus } from '../../public/kerberos.ts';
 import { call } from '../shell/api.ts';
 import { refresh, usePoll } from '../shell/polling.ts';
@@ -57,17 +53,17 @@ export function KdcSection(): JSX.Element {
 function summaryOf({ realm, kdcAddress, ticketLifetimeMs, renewLifetimeMs, clockOffsetMs }: KdcStatus): string {
   return [
     `${realm} at ${kdcAddress}`,
-    `tickets last ${formatKdcDuration(ticketLifetimeMs)}`,
-    renewLifetimeMs === 0 ? 'not renewable' : `renewable for ${formatKdcDuration(renewLifetimeMs)}`,
-    ...(clockOffsetMs === 0 ? [] : [`clock offset ${formatKdcDuration(clockOffsetMs)}`]),
+    `tickets last ${formatDuration(ticketLifetimeMs)}`,
+    renewLifetimeMs === 0 ? 'not renewable' : `renewable for ${formatDuration(renewLifetimeMs)}`,
+    ...(clockOffsetMs === 0 ? [] : [`clock offset ${formatDuration(clockOffsetMs)}`]),
   ].join(', ');
 }
 
 function ChangeDialog({ kdc, onClose }: { kdc: KdcStatus; onClose: () => void }): JSX.Element {
   const [form, bound] = useForm({
-    ticket: formatKdcDuration(kdc.ticketLifetimeMs),
-    renew: formatKdcDuration(kdc.renewLifetimeMs),
-    offset: formatKdcDuration(kdc.clockOffsetMs),
+    ticket: formatDuration(kdc.ticketLifetimeMs),
+    renew: formatDuration(kdc.renewLifetimeMs),
+    offset: formatDuration(kdc.clockOffsetMs),
   });
   const save = async (): Promise<void> => {
     await call('changeKdc', {

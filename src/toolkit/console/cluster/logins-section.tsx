@@ -1,7 +1,8 @@
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
-import { formatKdcDuration, parseLifetime } from '../../control-api/kdc/kdc-durations.ts';
+import { parseLifetime } from '../../control-api/kdc/kdc-durations.ts';
 import { earlierSessionsNote, loginFacts } from '../../control-api/logins/status-text.ts';
+import { formatDuration } from '../../control-api/time/duration.ts';
 import type { LoginChange, LoginStatus } from '../../public/logins.ts';
 import { call } from '../shell/api.ts';
 import { refresh, usePoll } from '../shell/polling.ts';
@@ -59,9 +60,9 @@ export function LoginsSection(): JSX.Element | null {
 }
 
 function LifetimesDialog({ status, onClose }: { status: LoginStatus; onClose: () => void }): JSX.Element {
-  const token = formatKdcDuration(status.tokenLifetimeMs);
+  const token = formatDuration(status.tokenLifetimeMs);
   const [form, bound] = useForm({
-    session: formatKdcDuration(status.sessionLifetimeMs),
+    session: formatDuration(status.sessionLifetimeMs),
     token,
   });
   const save = async (): Promise<void> =>

@@ -1,4 +1,6 @@
 /** Formats numbers and times. An unknown value is shown as a dash. */
+import { formatRoughDuration } from '../../control-api/time/duration.ts';
+
 const UNKNOWN = '–';
 const integers = new Intl.NumberFormat('en');
 const compact = new Intl.NumberFormat('en', { notation: 'compact', maximumFractionDigits: 1 });
@@ -21,15 +23,8 @@ export function formatBytes(bytes: Maybe): string {
   return `${unit === 0 || value >= 100 ? Math.round(value) : value.toFixed(1)} ${BYTE_UNITS[unit]}`;
 }
 
-/** Shows the two largest units, as in "2h 5m". */
 export function formatDuration(durationMs: Maybe): string {
-  if (durationMs === null || durationMs === undefined) return UNKNOWN;
-  const seconds = Math.max(0, durationMs) / 1000;
-  const counts = [seconds / 86_400, (seconds / 3600) % 24, (seconds / 60) % 60, seconds % 60].map(Math.floor);
-  const first = counts.findIndex((count) => count > 0);
-  return (
-    counts.flatMap((count, unit) => (count > 0 && unit <= first + 1 ? `${count}${'dhms'[unit]}` : [])).join(' ') || '0s'
-  );
+  return durationMs === null || durationMs === undefined ? UNKNOWN : formatRoughDuration(durationMs);
 }
 
 export function plural(count: number, noun: string): string {

@@ -1,4 +1,4 @@
-/** The limits of the KDC's durations, and their text form in the CLI and the console. */
+/** The limits of the KDC's durations, and their parsers for the CLI and the console. */
 import { TestkitError } from '../../public/errors.ts';
 import { formatDuration, parseDuration } from '../time/duration.ts';
 
@@ -22,11 +22,6 @@ export function parseLifetime(text: string, subject: string): number {
 export function parseClockOffset(text: string, subject: string): number {
   const sizeMs = parseLifetime(text.trim().replace(/^[+-]/, ''), subject);
   return text.trim().startsWith('-') ? -sizeMs : sizeMs;
-}
-
-export function formatKdcDuration(durationMs: number): string {
-  if (durationMs === 0) return '0';
-  return `${durationMs < 0 ? '-' : ''}${formatDuration(Math.abs(durationMs))}`;
 }
 
 function invalid(message: string): TestkitError {

@@ -43,8 +43,9 @@ export function parseDuration(
   return Math.round(durationMs);
 }
 
-/** Returns text that `parseDuration` accepts, such as `1h30m`. */
+/** Returns text such as `1h30m`, which `parseDuration` accepts unless it is negative. */
 export function formatDuration(durationMs: number): string {
+  if (durationMs < 0) return `-${formatDuration(-durationMs)}`;
   let text = '';
   let restMs = Math.round(durationMs);
   for (const { symbol, ms } of UNITS) {
@@ -52,7 +53,12 @@ export function formatDuration(durationMs: number): string {
     text += `${Math.floor(restMs / ms)}${symbol}`;
     restMs %= ms;
   }
-  return text === '' ? '0ms' : text;
+  return text === '' ? '0' : text;
+}
+
+/** Leaves out the milliseconds of a second or more, for a table. */
+export function formatRoughDuration(durationMs: number): string {
+  return formatDuration(durationMs < 1000 ? Math.max(0, durationMs) : durationMs - (durationMs % 1000));
 }
 
 /** Returns NaN if the text does not have the form of a duration. */
