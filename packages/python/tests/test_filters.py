@@ -3,8 +3,6 @@ from datetime import datetime, timedelta
 import pytest
 from support import fails
 
-from ottla import models
-
 LARGE = "value.total + 1 > 10 && headers.source == 'tést'"
 ORDERS = [
     {"key": key, "value": value, "headers": {"source": "tést"}}
