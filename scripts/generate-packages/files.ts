@@ -3,6 +3,7 @@ import { openApiDocument } from '../../src/toolkit/control-api/http/openapi.ts';
 import { goFiles } from './go.ts';
 import { javaFiles } from './java/files.ts';
 import { type Api, type Files, readApi } from './model.ts';
+import { nameFiles } from './names.ts';
 import { pythonFiles } from './python.ts';
 import { referenceFiles } from './reference.ts';
 import { startOptionFiles } from './start-options.ts';
@@ -12,5 +13,6 @@ const GENERATORS: readonly ((api: Api) => Files)[] = [javaFiles, pythonFiles, go
 export function generatedFiles(document: object = openApiDocument()): Files {
   const api = readApi(document);
   const files: Files = Object.assign({}, ...GENERATORS.map((generate) => generate(api)));
-  return { ...files, ...referenceFiles(api, files), ...startOptionFiles() };
+  const options = startOptionFiles();
+  return { ...files, ...referenceFiles(api, files), ...options, ...nameFiles({ ...files, ...options }) };
 }

@@ -1,7 +1,7 @@
 /** Generates docs/reference/operations-reference.md. It shows a method only if the package's source declares it. */
-import { readdirSync, readFileSync } from 'node:fs';
 import type { Api, Files, Operation } from './model.ts';
 import { methodName } from './python/methods.ts';
+import { sourcesIn } from './sources.ts';
 import { MARK, wrap } from './text.ts';
 
 /** The files that declare each language's methods, and the pattern that finds their names. */
@@ -52,9 +52,7 @@ const code = (names: readonly (string | undefined)[]): string =>
 /** `generated` holds the packages' new files, which are not on disk yet. */
 export function referenceFiles(api: Api, generated: Files): Files {
   const declared = Object.values(LANGUAGES).map(([folder, file, method]) => {
-    const stored = readdirSync(folder, { recursive: true }).map((name) => `${folder}/${name}`.replaceAll('\\', '/'));
-    const paths = [...stored, ...Object.keys(generated)].filter((path) => path.startsWith(folder) && file.test(path));
-    const source = paths.map((path) => generated[path] ?? readFileSync(path, 'utf8')).join('\n');
+    const source = sourcesIn(folder, file, generated).join('\n');
     return new Map([...source.matchAll(method)].map(([, name = '']) => [normalized(name), name]));
   });
   const sections = api.operations.map((operation) => section(operation, declared));

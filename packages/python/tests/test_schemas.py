@@ -92,7 +92,7 @@ def test_a_protobuf_message_with_its_id_in_a_header(ottla):
     ottla.produce("events", [record], value_schema="events", value_message="shop.Second", schema_id_in="header")
     [event] = ottla.records("events", decode=True)
     assert event.decoded_value == {"id": str(2**63 - 1), "tag": "/w=="}
-    assert event.value_schema == models.RecordSchema(schema_id, "PROTOBUF", "shop.Second", "header")
+    assert event.value_schema == models.RecordSchema(schema_id, "PROTOBUF", message="shop.Second", id_in="header")
 
 
 def test_bad_records_are_explained(ottla):

@@ -84,6 +84,6 @@ def test_a_report_does_not_show_a_password(broker):
 def test_quotas_are_set_and_removed(broker):
     limits = {"producer_byte_rate": 1024, "request_percentage": 12.5}
     broker.set_quotas(limits, user="erin", client_id="<default>")
-    assert broker.quotas() == [models.ClientQuota("erin", "<default>", None, limits)]
+    assert broker.quotas() == [models.ClientQuota(limits, user="erin", client_id="<default>")]
     broker.set_quotas(dict.fromkeys(limits), user="erin", client_id="<default>")
     assert broker.quotas() == []
