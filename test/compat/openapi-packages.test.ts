@@ -6,7 +6,15 @@ import { dirname, join } from 'node:path';
 import { crc32 } from 'node:zlib';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { repositoryPath, runOrThrow, temporaryFolder } from '../support/processes.ts';
-import { cached, firstMissing, JAVA_REQUIREMENTS, preparePython, suiteTitle, toolsOf } from '../support/toolchain.ts';
+import {
+  cached,
+  downloadJars,
+  firstMissing,
+  JAVA_REQUIREMENTS,
+  preparePython,
+  suiteTitle,
+  toolsOf,
+} from '../support/toolchain.ts';
 
 const MAIN = 'dist/bundle/main.cjs';
 const JUNIT = 'org.junit.platform:junit-platform-console-standalone:1.11.4';
@@ -60,7 +68,8 @@ describe.skipIf(what !== null)(
       const sources = join(repositoryPath, 'packages/java/ottla/src/main/java');
       const source = join(repositoryPath, 'packages/java/tests/src/test/java/dev/ottla/OpenApiTest.java');
       const options = inNewFolder();
-      const paths = ['-d', 'classes', '-cp', junit, '-sourcepath', sources];
+      const libraries = await downloadJars('ottla-libraries', 'pom.xml', join(repositoryPath, 'packages/java/ottla'));
+      const paths = ['-d', 'classes', '-cp', `${junit}:${libraries}`, '-sourcepath', sources];
       await runOrThrow('javac', ['-J-XX:TieredStopAtLevel=1', '-encoding', 'UTF-8', ...paths, source], options);
       packBroker(join(options.cwd, 'classes'));
       const args = ['execute', '--class-path=classes', '--select-class=dev.ottla.OpenApiTest'];

@@ -7,6 +7,7 @@ import { nodeVersionOf, type Platform, thisPlatform } from '../../../scripts/pac
 import { builtPackages, environmentWithoutNode } from '../../support/packages.ts';
 import { repositoryPath, run, runOrThrow, temporaryFolder } from '../../support/processes.ts';
 import { cached, firstMissing, JAVA_REQUIREMENTS, suiteTitle } from '../../support/toolchain.ts';
+import { versionsOf } from '../released/history.ts';
 
 const GRADLE = 'gradle=9.3.1';
 const timeoutMs = 900_000;
@@ -15,6 +16,7 @@ const missing = await firstMissing([
   { what: 'micromamba', command: 'micromamba', args: ['--version'] },
 ]);
 const title = missing === null ? 'Gradle' : suiteTitle('Gradle', { kind: 'missing', what: missing });
+const examples = await versionsOf('examples/gradle-kotlin');
 
 /** Each line ignores a null. */
 const UNCHECKED = [
@@ -26,11 +28,11 @@ const UNCHECKED = [
   'fun returned(kafka: dev.ottla.Ottla): String = kafka.schemaRegistryUrl()',
 ];
 
-function copyOf(example: string): string {
+function copyOf(example: string, root = repositoryPath): string {
   const { path, remove } = temporaryFolder('gradle');
   onTestFinished(remove);
   const filter = (file: string): boolean => !['build', '.gradle'].includes(basename(file));
-  cpSync(join(repositoryPath, 'examples', example), path, { recursive: true, filter });
+  cpSync(join(root, 'examples', example), path, { recursive: true, filter });
   useOwnBuild(path);
   return path;
 }
@@ -57,8 +59,8 @@ async function gradleTest(cwd: string): Promise<string> {
 }
 
 describe.skipIf(missing !== null)(title, { timeout: timeoutMs }, () => {
-  test('a Kotlin build names no platform', async () => {
-    const printed = await gradleTest(copyOf('gradle-kotlin'));
+  test.each(examples)('the Kotlin build of %s names no platform', async (_, root) => {
+    const printed = await gradleTest(copyOf('gradle-kotlin', root));
     expect(printed).toContain('BUILD SUCCESSFUL');
     expect(printed.match(/ PASSED$/gm)).toHaveLength(2);
     expect(printed).not.toMatch(/w: .*OrdersTest/);

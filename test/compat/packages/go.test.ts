@@ -13,10 +13,12 @@ import { releaseGo } from '../../../scripts/release/go.ts';
 import { builtPackages, environmentWithoutNode } from '../../support/packages.ts';
 import { repositoryPath, runOrThrow, temporaryFolder } from '../../support/processes.ts';
 import { firstMissing, suiteTitle } from '../../support/toolchain.ts';
+import { versionsOf } from '../released/history.ts';
 
 const TIMEOUT_MS = 900_000;
 const what = await firstMissing([{ what: 'go', command: 'go', args: ['version'] }]);
 const title = suiteTitle('the Go module', what === null ? { kind: 'ready', tools: null } : { kind: 'missing', what });
+const examples = await versionsOf('examples/go-franz');
 
 describe.skipIf(what !== null)(title, { timeout: TIMEOUT_MS }, () => {
   let folder: ReturnType<typeof temporaryFolder>;
@@ -42,10 +44,7 @@ describe.skipIf(what !== null)(title, { timeout: TIMEOUT_MS }, () => {
     mkdirSync(join(root, 'archive'), { recursive: true });
     await runOrThrow('tar', ['-xzf', join(archives, archive), '--strip-components=1', '-C', join(root, 'archive')]);
     binPath = join(root, 'archive', 'bin');
-    for (const project of ['packages/go', 'examples/go-franz']) {
-      cpSync(join(repositoryPath, project), join(root, project), { recursive: true });
-    }
-    useOwnBuild(join(root, 'examples/go-franz'));
+    cpSync(join(repositoryPath, 'packages/go'), join(root, 'packages/go'), { recursive: true });
     env = { ...environmentWithoutNode(), OTTLA_CACHE_DIR: join(root, 'cache') };
   }, TIMEOUT_MS);
 
@@ -56,9 +55,12 @@ describe.skipIf(what !== null)(title, { timeout: TIMEOUT_MS }, () => {
     expect(output).toMatch(/^ok\s+ottla\/ottlatest\s+[\d.]+s$/m);
   });
 
-  test('runs the franz-go example with the command on the PATH', async () => {
+  test.each(examples)('runs the franz-go example of %s with the command on the PATH', async (version, source) => {
+    const project = join('examples', version);
+    cpSync(join(source, 'examples/go-franz'), join(root, project), { recursive: true });
+    useOwnBuild(join(root, project));
     const PATH = `${binPath}${delimiter}${env['PATH']}`;
-    expect(await goTest('examples/go-franz', { PATH })).toMatch(/^ok\s+billing\s+[\d.]+s$/m);
+    expect(await goTest(project, { PATH })).toMatch(/^ok\s+billing\s+[\d.]+s$/m);
   });
 
   const page = readFileSync(join(repositoryPath, 'docs', 'start/go.md'), 'utf8');

@@ -1,15 +1,17 @@
 // Runs the built ottla and ottla-junit jars in projects outside the checkout, without Node.js on the PATH.
 import { cpSync, readdirSync, readFileSync } from 'node:fs';
-import { basename, join } from 'node:path';
+import { basename, join, resolve } from 'node:path';
 import { beforeAll, describe, expect, onTestFinished, test } from 'vitest';
 import { builtMaven, type Maven } from '../../support/maven.ts';
 import { repositoryPath, temporaryFolder } from '../../support/processes.ts';
 import { firstMissing, JAVA_REQUIREMENTS, suiteTitle } from '../../support/toolchain.ts';
+import { versionsOf } from '../released/history.ts';
 
 const missing = await firstMissing(JAVA_REQUIREMENTS);
 const title = missing === null ? 'Java' : suiteTitle('Java', { kind: 'missing', what: missing });
 const TIMEOUT_MS = 900_000;
 const EXAMPLE = 'examples/junit-kafka-clients';
+const examples = await versionsOf(EXAMPLE);
 
 const read = (path: string): string => readFileSync(join(repositoryPath, path), 'utf8');
 
@@ -23,7 +25,7 @@ describe.skipIf(missing !== null)(title, { timeout: TIMEOUT_MS }, () => {
   async function mavenTest(project: string, ...args: string[]): Promise<{ passed: number; report: string }> {
     const { path, remove } = temporaryFolder('java project');
     onTestFinished(remove);
-    cpSync(join(repositoryPath, project), path, { recursive: true, filter: (file) => basename(file) !== 'target' });
+    cpSync(resolve(repositoryPath, project), path, { recursive: true, filter: (file) => basename(file) !== 'target' });
     const printed = await maven(path, ['test', ...args]);
     const reports = join(path, 'target', 'surefire-reports');
     return {
@@ -45,8 +47,11 @@ describe.skipIf(missing !== null)(title, { timeout: TIMEOUT_MS }, () => {
     expect(report).toContain('junit-jupiter-api-6.');
   });
 
-  test(`${EXAMPLE} passes on JUnit 6`, async () => {
-    const { passed, report } = await mavenTest(EXAMPLE, '-DargLine=-XX:TieredStopAtLevel=1 -XX:+UseSerialGC');
+  test.each(examples)(`${EXAMPLE} of %s passes on JUnit 6`, async (_, root) => {
+    const { passed, report } = await mavenTest(
+      join(root, EXAMPLE),
+      '-DargLine=-XX:TieredStopAtLevel=1 -XX:+UseSerialGC',
+    );
     expect(passed).toBe(3);
     expect(report).toContain('junit-jupiter-api-6.');
   });

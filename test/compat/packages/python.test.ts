@@ -7,7 +7,7 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { builtPackages, environmentWithoutNode } from '../../support/packages.ts';
 import { repositoryPath, runOrThrow, temporaryFolder } from '../../support/processes.ts';
 import { firstMissing, suiteTitle } from '../../support/toolchain.ts';
-import { checkOutLastRelease } from '../released/history.ts';
+import { versionsOf } from '../released/history.ts';
 
 const TIMEOUT_MS = 1_200_000;
 const what = await firstMissing([
@@ -19,7 +19,8 @@ const title = suiteTitle(
   what === null ? { kind: 'ready', tools: null } : { kind: 'missing', what },
 );
 const textOf = (path: string): string => readFileSync(join(repositoryPath, path), 'utf8');
-const manuals = Object.entries({ 'the working tree': repositoryPath, 'the last release': await checkOutLastRelease() });
+const manuals = await versionsOf('docs');
+const examples = await versionsOf('examples/pytest-confluent-kafka');
 const { version } = JSON.parse(textOf('package.json'));
 
 describe.skipIf(what !== null)(title, { timeout: TIMEOUT_MS }, () => {
@@ -32,10 +33,10 @@ describe.skipIf(what !== null)(title, { timeout: TIMEOUT_MS }, () => {
     return runOrThrow(command, args, { cwd, env, timeoutMs: TIMEOUT_MS });
   }
 
-  function copyOf(path: string): string {
-    const target = join(home, basename(path));
+  function copyOf(path: string, root = repositoryPath): string {
+    const target = join(home, basename(root), basename(path));
     const filter = (source: string): boolean => !/^(\..*|__pycache__|_runtime)$/.test(basename(source));
-    cpSync(join(repositoryPath, path), target, { recursive: true, filter });
+    cpSync(join(root, path), target, { recursive: true, filter });
     return target;
   }
 
@@ -58,11 +59,14 @@ print(json.dumps({"requires": m.requires("ottla"), "files": [str(file) for file 
     );
   });
 
-  test('passes examples/pytest-confluent-kafka, with the versions that it names', async () => {
+  test('has the versions that examples/pytest-confluent-kafka names', () => {
     expect(textOf('packages/python/tests/requirements.txt').split('\n')).toEqual(
       expect.arrayContaining(textOf('examples/pytest-confluent-kafka/requirements.txt').split('\n')),
     );
-    const project = copyOf('examples/pytest-confluent-kafka');
+  });
+
+  test.each(examples)('passes examples/pytest-confluent-kafka of %s', async (_, root) => {
+    const project = copyOf('examples/pytest-confluent-kafka', root);
     expect(await run(join(home, 'venv', 'bin', 'pytest'), [], project)).toMatch(/= 3 passed in /);
   });
 

@@ -40,3 +40,10 @@ export async function checkOutLastRelease(): Promise<string> {
   }
   return root;
 }
+
+/** Returns the folders from which to run `paths`: the working tree, and the last release if they have changed since. */
+export async function versionsOf(...paths: string[]): Promise<[version: string, root: string][]> {
+  const { exitCode } = await run('git', ['diff', '--quiet', LAST_RELEASE, '--', ...paths]);
+  const current: [string, string] = ['the working tree', repositoryPath];
+  return exitCode === 0 ? [current] : [current, ['the last release', await checkOutLastRelease()]];
+}
