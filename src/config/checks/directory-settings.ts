@@ -1,6 +1,5 @@
 /** Catches directory settings that Kafka would take literally although the user meant something else. */
 import { elementsOf } from '../config-value.ts';
-import { DEFAULT_DATA_DIRECTORY } from '../sources/developer-profile.ts';
 import type { ConfigFindings, GivenSettings } from '../sources/given-settings.ts';
 
 export const DIRECTORY_SETTINGS = ['log.dirs', 'log.dir', 'metadata.log.dir'];
@@ -35,18 +34,4 @@ export function checkDirectories(given: GivenSettings, isFormatted: IsFormatted,
       findings.problem(`${name} would create a folder named ${JSON.stringify(path)}: ${advice}.`, [name]);
     }
   }
-}
-
-/**
- * Warns if `log.dir` names a new directory while the default directory holds data. Ottla's first release ignored
- * `log.dir` in the developer profile, so it may have written the user's data to the default directory.
- */
-export function warnOfDataLeftBehind(given: GivenSettings, isFormatted: IsFormatted, findings: ConfigFindings): void {
-  const setting = given.get('log.dir');
-  if (setting === undefined || given.has('log.dirs')) return;
-  if (elementsOf(setting.text).some(isFormatted) || !isFormatted(DEFAULT_DATA_DIRECTORY)) return;
-  findings.warn(
-    `${setting.typed} names a new directory, while ${DEFAULT_DATA_DIRECTORY} holds a broker's data; remove the setting to keep using that data`,
-    { directory: setting.text },
-  );
 }

@@ -7,7 +7,7 @@
  * Precedence: overrides > flags > environment > file > profile > defaults.
  */
 
-import { checkDirectories, type IsFormatted, warnOfDataLeftBehind } from '../checks/directory-settings.ts';
+import { checkDirectories, type IsFormatted } from '../checks/directory-settings.ts';
 import { addConfluentLocalDefaults } from '../containers/confluent-local.ts';
 import type { ImageContext } from '../containers/image-context.ts';
 import { applyImageSecurity, checkPlaintextAllowed } from '../containers/image-security.ts';
@@ -237,13 +237,12 @@ function translateGiven(
   return { zooKeeperSettings, topics, emulated };
 }
 
-function checkStorage({ sources, given, isKraft, findings }: Composition): void {
+function checkStorage({ sources, given, findings }: Composition): void {
   const { file = null, isFormatted } = sources;
   if (isFormatted === undefined) return;
 
   checkDirectories(given, isFormatted, findings);
-  if (!isKraft) warnOfDataLeftBehind(given, isFormatted, findings);
-  if (file !== null && typeof file !== 'string') checkEncoding(file, given, isFormatted, findings);
+  if (file !== null && typeof file !== 'string') checkEncoding(file, given, findings);
 }
 
 function profileDefaults({ sources, variables, given, isKraft, findings }: Composition): Map<string, string> {

@@ -14,5 +14,10 @@ function decode(bytes: Buffer): string {
   const utf16 = decodeUtf16(bytes);
   if (utf16 !== null) return utf16;
   if (isUtf8(bytes)) return bytes.toString('utf8');
+  return decodeLatin1(bytes);
+}
+
+/** Drops UTF-8's byte order mark, which would otherwise become part of the first setting's name. */
+export function decodeLatin1(bytes: Buffer): string {
   return bytes.toString('latin1').replace(/^\xef\xbb\xbf/, '');
 }

@@ -1,12 +1,11 @@
 /** Reads the settings of a properties file, with their line numbers. */
 import { isUtf8 } from 'node:buffer';
-import { DIRECTORY_SETTINGS, type IsFormatted } from '../checks/directory-settings.ts';
+import { DIRECTORY_SETTINGS } from '../checks/directory-settings.ts';
 import { ConfigError } from '../config-key.ts';
-import { elementsOf } from '../config-value.ts';
 import { unknownNames } from '../definitions/setting-names.ts';
 import type { ConfigFindings, GivenSettings } from './given-settings.ts';
 import { parseProperties, propertyEntries } from './properties.ts';
-import { decodeProperties } from './properties-encoding.ts';
+import { decodeLatin1, decodeProperties } from './properties-encoding.ts';
 
 export interface PropertiesFile {
   /** The path as the user typed it. */
@@ -49,43 +48,22 @@ function awaitsSecret(entry: { readonly name: string; readonly value: string } |
   return /(password|secret|\.key|jaas\.config)$|^user_/i.test(entry.name);
 }
 
-/** Warns if Apache Kafka or an earlier Ottla release would decode a directory setting to a different path. */
-export function checkEncoding(
-  { bytes }: PropertiesFile,
-  given: GivenSettings,
-  isFormatted: IsFormatted,
-  findings: ConfigFindings,
-): void {
+/** Warns if Apache Kafka, which reads the file as ISO-8859-1, would decode a directory setting to a different path. */
+export function checkEncoding({ bytes }: PropertiesFile, given: GivenSettings, findings: ConfigFindings): void {
   for (const name of DIRECTORY_SETTINGS) {
     const setting = given.get(name);
-    if (setting?.source !== 'file' || !/\P{ASCII}/u.test(setting.text) || bytes.includes(0)) continue;
-    const other = parseProperties(misread(bytes)).get(name);
-    if (other === undefined || other === setting.text) continue;
-    if (isUtf8(bytes)) {
-      const escaped = setting.text.replace(
-        /[\x80-\uffff]/g,
-        (unit) => `\\u${unit.charCodeAt(0).toString(16).padStart(4, '0')}`,
-      );
-      findings.warn(
-        `${name} contains non-ASCII characters, which Apache Kafka would decode to a different path because it reads ` +
-          `this UTF-8 file as ISO-8859-1; to get the same path in both Ottla and Kafka, write ${name}=${escaped}`,
-      );
-    } else if (elementsOf(other).some(isFormatted) && !elementsOf(setting.text).some(isFormatted)) {
-      findings.warn(
-        `an earlier Ottla release misread ${name} and left its data in another folder; rename that folder to keep using the data`,
-        { folder: other, expected: setting.text },
-      );
-    }
+    if (setting?.source !== 'file' || !/\P{ASCII}/u.test(setting.text) || !isUtf8(bytes)) continue;
+    const pathInKafka = parseProperties(decodeLatin1(bytes)).get(name);
+    if (pathInKafka === undefined || pathInKafka === setting.text) continue;
+    const escaped = setting.text.replace(
+      /[\x80-\uffff]/g,
+      (unit) => `\\u${unit.charCodeAt(0).toString(16).padStart(4, '0')}`,
+    );
+    findings.warn(
+      `${name} contains non-ASCII characters, which Apache Kafka would decode to a different path because it reads ` +
+        `this UTF-8 file as ISO-8859-1; to get the same path in both Ottla and Kafka, write ${name}=${escaped}`,
+    );
   }
-}
-
-/**
- * Decodes the file with the wrong encoding on purpose: a UTF-8 file as ISO-8859-1, as Apache Kafka does, and any other
- * file as UTF-8, as an earlier Ottla release did. A byte order mark is dropped, because it would otherwise become part
- * of the setting name on the first line.
- */
-function misread(bytes: Buffer): string {
-  return bytes.toString(isUtf8(bytes) ? 'latin1' : 'utf8').replace(/^(\xef\xbb\xbf|\ufeff)/, '');
 }
 
 /**

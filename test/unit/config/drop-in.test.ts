@@ -328,12 +328,12 @@ describe('directories', () => {
     expect(loadNodeConfig({ file, isFormatted: () => true }).logDirs).toHaveLength(1);
   });
 
-  test('log.dir counts, with a warning if it is new and ./data has data', () => {
-    const load = (formatted: string[]) =>
-      loadNodeConfig({ overrides: new Map([['log.dir', 'mine']]), isFormatted: (path) => formatted.includes(path) });
-    expect(load([]).logDirs).toEqual(['mine']);
-    expect(notesOf(load(['./data']))).toContain("./data holds a broker's data");
-    expect(notesOf(load([])) + notesOf(load(['./data', 'mine']))).toBe('');
+  test('log.dir counts, also if ./data has data', () => {
+    const config = loadNodeConfig({
+      overrides: new Map([['log.dir', 'mine']]),
+      isFormatted: (path) => path === './data',
+    });
+    expect([config.logDirs, notesOf(config)]).toEqual([['mine'], '']);
   });
 });
 
@@ -354,14 +354,6 @@ describe('a properties file', () => {
     const config = loadNodeConfig({ file: named(bytes), isFormatted: nowhere });
     expect([config.nodeId, config.logDirs]).toEqual([7, ['caf\u00e9']]);
     expect(notesOf(config).includes('write log.dirs=caf\\u00e9')).toBe(warns);
-  });
-
-  test('in ISO-8859-1 points to the folder in which the first release put the data', () => {
-    const config = loadNodeConfig({
-      file: named(Buffer.from(text, 'latin1')),
-      isFormatted: (path) => path === 'caf\ufffd',
-    });
-    expect(notesOf(config)).toContain('rename that folder');
   });
 
   test('that is not text, or has a broken escape, is named', () => {
