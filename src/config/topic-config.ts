@@ -36,7 +36,7 @@ export interface TopicConfig {
   readonly maxMessageBytes: number;
   readonly maxDecompressedMessageBytes: number;
   readonly compressionType: CompressionSetting;
-  readonly compressionLevels: { readonly gzip: number; readonly lz4: number; readonly zstd: number };
+  readonly compressionLevels: { readonly gzip: number; readonly zstd: number };
   readonly messageTimestampType: 'CreateTime' | 'LogAppendTime';
   readonly messageTimestampBeforeMaxMs: Long;
   readonly messageTimestampAfterMaxMs: Long;
@@ -147,7 +147,6 @@ export function resolveTopicConfig(broker: BrokerSettings, overrides: Configs): 
     compressionType: get<'STRING'>(configs, 'compression.type') as CompressionSetting, // validation ensures this type
     compressionLevels: {
       gzip: get<'INT'>(configs, 'compression.gzip.level'),
-      lz4: get<'INT'>(configs, 'compression.lz4.level'),
       zstd: get<'INT'>(configs, 'compression.zstd.level'),
     },
     messageTimestampType:

@@ -21,8 +21,8 @@ export interface LogConfig {
   readonly maxDecompressedMessageBytes: number;
   /** `compression.type` */
   readonly compressionType: 'producer' | 'uncompressed' | 'gzip' | 'snappy' | 'lz4' | 'zstd';
-  /** `compression.gzip.level`, `compression.lz4.level`, `compression.zstd.level` */
-  readonly compressionLevels: { readonly gzip: number; readonly lz4: number; readonly zstd: number };
+  /** `compression.gzip.level`, `compression.zstd.level` */
+  readonly compressionLevels: { readonly gzip: number; readonly zstd: number };
   /** `message.timestamp.type` */
   readonly messageTimestampType: 'CreateTime' | 'LogAppendTime';
   /** `message.timestamp.before.max.ms` */

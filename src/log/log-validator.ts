@@ -39,7 +39,7 @@ export interface ValidationOptions {
   readonly compactedTopic: boolean;
   /** `compression.type` */
   readonly compressionType: 'producer' | 'uncompressed' | Exclude<CompressionType, 'none'>;
-  readonly compressionLevels: { readonly gzip: number; readonly lz4: number; readonly zstd: number };
+  readonly compressionLevels: { readonly gzip: number; readonly zstd: number };
   readonly timestampType: TimestampType;
   readonly timestampBeforeMaxMs: Long;
   readonly timestampAfterMaxMs: Long;
@@ -524,7 +524,7 @@ function patch({ batch, baseOffset, nowMs, options }: Append, recordsMaxTimestam
 }
 
 function compressionLevel({ target, options }: Append): number | null {
-  return target === 'none' || target === 'snappy' ? null : options.compressionLevels[target];
+  return target === 'gzip' || target === 'zstd' ? options.compressionLevels[target] : null;
 }
 
 /**

@@ -49,7 +49,7 @@ export function metadataLogConfig(
     maxMessageBytes: 8 * 1024 * 1024,
     maxDecompressedMessageBytes: Number.MAX_SAFE_INTEGER,
     compressionType: 'producer',
-    compressionLevels: { gzip: -1, lz4: 9, zstd: 3 },
+    compressionLevels: { gzip: -1, zstd: 3 },
     messageTimestampType: 'CreateTime',
     messageTimestampBeforeMaxMs: Number.MAX_SAFE_INTEGER,
     messageTimestampAfterMaxMs: Number.MAX_SAFE_INTEGER,

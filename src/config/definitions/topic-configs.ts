@@ -15,11 +15,7 @@ export const topicConfigs = {
     acts: true,
     doc: 'Compression level when the broker compresses with gzip.',
   }),
-  'compression.lz4.level': key('INT', '9', 'MEDIUM', 'cluster-wide', {
-    valid: '[1,...,17]',
-    acts: true,
-    doc: 'Compression level when the broker compresses with LZ4.',
-  }),
+  'compression.lz4.level': key('INT', '9', 'MEDIUM', 'cluster-wide', { valid: '[1,...,17]' }),
   'compression.type': key('STRING', 'producer', 'MEDIUM', 'cluster-wide', {
     valid: '[uncompressed, zstd, lz4, snappy, gzip, producer]',
     acts: true,

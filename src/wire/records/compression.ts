@@ -5,7 +5,7 @@
  */
 import { CHUNK_SIZE, type Chunks, type DecompressionRules, type PieceCompressor } from './codec-types.ts';
 import { compressGzip, decompressGzip, gzipChunks, gzipPieceCompressor } from './gzip.ts';
-import { compressLz4, DEFAULT_LZ4_LEVEL, decompressLz4, lz4Chunks, lz4PieceCompressor } from './lz4.ts';
+import { compressLz4, decompressLz4, lz4Chunks, lz4PieceCompressor } from './lz4.ts';
 import type { CompressionType } from './record-batch.ts';
 import { RecordError } from './record-error.ts';
 import { owned } from './reused-memory.ts';
@@ -17,7 +17,7 @@ const DEFAULT_ZSTD_LEVEL = 3;
 const DEFAULT_GZIP_LEVEL = 6;
 const KIB = 1024;
 
-/** `level` has the meaning of Kafka's `compression.<codec>.level`. Null selects the codec's default. */
+/** `level` has the meaning of Kafka's `compression.<codec>.level`. Null selects the codec's default. Only gzip and zstd have levels. */
 export function compress(type: CompressionType, level: number | null, bytes: Buffer): Buffer {
   switch (type) {
     case 'none':
@@ -27,7 +27,7 @@ export function compress(type: CompressionType, level: number | null, bytes: Buf
     case 'snappy':
       return compressSnappy(bytes);
     case 'lz4':
-      return compressLz4(bytes, level);
+      return compressLz4(bytes);
     case 'zstd':
       return compressZstd(bytes, level ?? DEFAULT_ZSTD_LEVEL);
     default:
@@ -43,9 +43,8 @@ export function pieceSize(type: CompressionType, level: number | null): number {
     case 'gzip':
       return (level ?? DEFAULT_GZIP_LEVEL) <= DEFAULT_GZIP_LEVEL ? 256 * KIB : 32 * KIB;
     case 'snappy':
-      return 2048 * KIB;
     case 'lz4':
-      return (level ?? DEFAULT_LZ4_LEVEL) === DEFAULT_LZ4_LEVEL ? 2048 * KIB : 64 * KIB;
+      return 2048 * KIB;
     case 'zstd':
       // Each piece becomes a frame, so the codec lowers its level for a large piece instead.
       return 8192 * KIB;
@@ -64,7 +63,7 @@ export function pieceCompressor(type: CompressionType, level: number | null): Pi
     case 'snappy':
       return snappyPieceCompressor();
     case 'lz4':
-      return lz4PieceCompressor(level);
+      return lz4PieceCompressor();
     case 'zstd':
       return zstdPieceCompressor(level ?? DEFAULT_ZSTD_LEVEL);
     default:

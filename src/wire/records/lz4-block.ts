@@ -1,6 +1,6 @@
 /**
- * Compresses one LZ4 block in JavaScript. The fast match search handles small blocks and platforms without the native
- * library. The thorough search handles the compression levels that the library lacks. Each sequence is encoded as:
+ * Compresses one LZ4 block in JavaScript, for small blocks and for platforms without the native library. Each sequence
+ * is encoded as:
  *
  *     token | [more literal length] | literals | distance (2 bytes, little-endian) | [more match length]
  *
@@ -80,92 +80,6 @@ export function compressBlock(
     anchor = matchEnd;
   }
 
-  to = writeLastLiterals(source, anchor, end, target, to, limit);
-  return to < 0 ? 0 : to - position;
-}
-
-const CHAIN_HASH_BITS = 15;
-/**
- * The hash chains of `compressBlockThoroughly`. `chainHeads` holds the last position of each hash. `chainNext` links
- * each position to the previous position with the same hash. The arrays are rarely needed, so they are allocated on
- * first use.
- */
-let chainHeads = new Int32Array(0);
-let chainNext = new Int32Array(0);
-
-/**
- * Like `compressBlock`, but tries up to `depth` earlier positions for each match, and prefers a longer match that
- * starts one byte later (lazy matching).
- */
-export function compressBlockThoroughly(block: {
-  readonly source: Buffer;
-  readonly start: number;
-  readonly end: number;
-  readonly target: Buffer;
-  readonly position: number;
-  readonly limit: number;
-  readonly depth: number;
-}): number {
-  const { source, start, end, target, position, limit, depth } = block;
-  const matchLimit = end - LAST_LITERALS;
-  const searchEnd = end - LAST_MATCH_MARGIN;
-  let to = position;
-  let anchor = start;
-  let entered = start;
-  let bestLength = 0;
-  let bestMatch = 0;
-  if (chainHeads.length === 0) {
-    chainHeads = new Int32Array(1 << CHAIN_HASH_BITS);
-    chainNext = new Int32Array(1 << 16);
-  }
-  chainHeads.fill(0);
-
-  const slotOf = (at: number): number => {
-    const word = source[at]! | (source[at + 1]! << 8) | (source[at + 2]! << 16) | (source[at + 3]! << 24);
-    return Math.imul(word, 0x9e3779b1) >>> (32 - CHAIN_HASH_BITS);
-  };
-  const find = (at: number): void => {
-    for (; entered < at; entered++) {
-      const slot = slotOf(entered);
-      chainNext[entered - start] = chainHeads[slot]!;
-      chainHeads[slot] = entered - start + 1;
-    }
-    bestLength = 0;
-    let candidate = chainHeads[slotOf(at)]!;
-    for (let left = depth; candidate !== 0 && left > 0; left--, candidate = chainNext[candidate - 1]!) {
-      const match = start + candidate - 1;
-      if (at - match > 0xffff) return;
-      // A candidate that differs at this byte cannot be longer than the best match so far.
-      if (source[match + bestLength] !== source[at + bestLength]) continue;
-      let length = 0;
-      while (at + length < matchLimit && source[match + length] === source[at + length]) length++;
-      if (length <= bestLength) continue;
-      bestLength = length;
-      bestMatch = match;
-      if (at + length === matchLimit) return;
-    }
-  };
-
-  for (let from = start; from < searchEnd; ) {
-    find(from);
-    if (bestLength < MATCH_LENGTH_MIN) {
-      from++;
-      continue;
-    }
-    let length = bestLength;
-    let match = bestMatch;
-    while (from + 1 < searchEnd) {
-      find(from + 1);
-      if (bestLength <= length) break;
-      from++;
-      length = bestLength;
-      match = bestMatch;
-    }
-    to = writeSequence(source, anchor, from, from - match, length, target, to, limit);
-    if (to < 0) return 0;
-    from += length;
-    anchor = from;
-  }
   to = writeLastLiterals(source, anchor, end, target, to, limit);
   return to < 0 ? 0 : to - position;
 }

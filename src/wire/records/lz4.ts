@@ -5,7 +5,7 @@ import {
   type DecompressionRules,
   type PieceCompressor,
 } from './codec-types.ts';
-import { compressBlock, compressBlockThoroughly } from './lz4-block.ts';
+import { compressBlock } from './lz4-block.ts';
 import { decompressBlock } from './lz4-block-decoder.ts';
 import { compressBlockNatively } from './lz4-native.ts';
 import { decompressBlockInWasm } from './lz4-wasm.ts';
@@ -33,16 +33,6 @@ const HEADER_SIZE = 7;
 const END_MARK_SIZE = 4;
 /** The number of blocks that `limitsParts` allows. Java clients write 128 blocks for 8 MiB. */
 const BLOCKS_MAX = 2048;
-/**
- * The default compression level. Kafka uses LZ4's fast compressor at this level, and LZ4's high-compression mode at
- * every other level (KIP-390).
- */
-export const DEFAULT_LZ4_LEVEL = 9;
-/**
- * The maximum number of earlier positions that the compressor tries when it searches for a match. Trying more barely
- * improves the compression, and blocks the event loop for longer.
- */
-const SEARCH_DEPTH_MAX = 256;
 
 /** Iterates over the blocks of a frame. Throws RecordError. */
 class FrameReader {
@@ -170,22 +160,21 @@ export function* lz4Chunks(source: Buffer, isStrict: boolean): Chunks {
   }
 }
 
-export function lz4PieceCompressor(level: number | null): PieceCompressor {
+export function lz4PieceCompressor(): PieceCompressor {
   let isFirst = true;
   return {
     compress(piece) {
       const start = isFirst ? 0 : HEADER_SIZE;
       isFirst = false;
       // The copy releases the frame's buffer, which is as large as the piece.
-      return Buffer.from(compressLz4(piece, level).subarray(start, -END_MARK_SIZE));
+      return Buffer.from(compressLz4(piece).subarray(start, -END_MARK_SIZE));
     },
     end: () => Buffer.alloc(END_MARK_SIZE),
   };
 }
 
-/** `level` is Kafka's `compression.lz4.level`, from 1 to 17. Null selects the default. */
-export function compressLz4(source: Buffer, level: number | null = null): Buffer {
-  const depth = level === null || level === DEFAULT_LZ4_LEVEL ? 0 : Math.min(SEARCH_DEPTH_MAX, 2 ** (level - 1));
+/** There is no level, because `lz4-napi` has only LZ4's fast mode, which Kafka uses at its default level. */
+export function compressLz4(source: Buffer): Buffer {
   const blocks = Math.ceil(source.length / BLOCK_SIZE);
   // This size is always enough, because a block that compression does not shrink is stored uncompressed.
   const target = Buffer.allocUnsafe(HEADER_SIZE + blocks * 4 + source.length + 4);
@@ -197,10 +186,9 @@ export function compressLz4(source: Buffer, level: number | null = null): Buffer
   for (let start = 0; start < source.length; start += BLOCK_SIZE) {
     const end = Math.min(source.length, start + BLOCK_SIZE);
     const limit = position + 4 + (end - start) - 1;
-    const block = depth === 0 ? compressBlockNatively(source.subarray(start, end)) : null;
+    const block = compressBlockNatively(source.subarray(start, end));
     let size = 0;
-    if (depth > 0) size = compressBlockThoroughly({ source, start, end, target, position: position + 4, limit, depth });
-    else if (block === null) size = compressBlock(source, start, end, target, position + 4, limit);
+    if (block === null) size = compressBlock(source, start, end, target, position + 4, limit);
     else if (block.length < end - start) size = block.copy(target, position + 4);
     if (size === 0) {
       target.writeUInt32LE(INCOMPRESSIBLE + (end - start), position);

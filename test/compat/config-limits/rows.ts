@@ -42,7 +42,6 @@ const from = (value: string, outcome: string): Cases => ['refused', { value, out
 
 export const topicRows = {
   'compression.gzip.level': always(probes.recompress('gzip'), 'stored'),
-  'compression.lz4.level': always(probes.recompress('lz4'), 'stored'),
   'compression.zstd.level': always(probes.recompress('zstd'), 'stored'),
   'delete.retention.ms': [probes.tombstone, 'removed', 'kept'],
   'file.delete.delay.ms': [probes.fileRemoval, 'removed', 'kept'],
@@ -110,7 +109,6 @@ export const groupRows = {
 
 const logRows: Rows = {
   'compression.gzip.level': topicRows['compression.gzip.level'],
-  'compression.lz4.level': topicRows['compression.lz4.level'],
   'compression.zstd.level': topicRows['compression.zstd.level'],
   'log.cleaner.backoff.ms': [probes.compaction, 'compacted', 'not compacted'],
   'log.cleaner.dedupe.buffer.size': [probes.compaction, from('1048577', 'compacted'), 'compacted'],

@@ -22,7 +22,7 @@ export const defaultLogConfig: LogConfig = {
   maxMessageBytes: 1_048_588,
   maxDecompressedMessageBytes: 2_147_483_639,
   compressionType: 'producer',
-  compressionLevels: { gzip: -1, lz4: 9, zstd: 3 },
+  compressionLevels: { gzip: -1, zstd: 3 },
   messageTimestampType: 'CreateTime',
   messageTimestampBeforeMaxMs: NEVER_MS,
   messageTimestampAfterMaxMs: NEVER_MS,

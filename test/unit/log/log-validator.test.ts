@@ -27,7 +27,7 @@ function options(overrides: Partial<ValidationOptions> = {}): ValidationOptions 
     partition: 0,
     compactedTopic: false,
     compressionType: 'producer',
-    compressionLevels: { gzip: -1, lz4: 9, zstd: 3 },
+    compressionLevels: { gzip: -1, zstd: 3 },
     timestampType: 'CreateTime',
     timestampBeforeMaxMs: LONG_MAX,
     timestampAfterMaxMs: HOUR_MS,
@@ -269,7 +269,7 @@ describe('validateAndAssignOffsets', () => {
         batch,
         0,
         nowMs,
-        options({ compressionType: 'gzip', compressionLevels: { gzip: level, lz4: 9, zstd: 3 } }),
+        options({ compressionType: 'gzip', compressionLevels: { gzip: level, zstd: 3 } }),
       );
       if (result.kind === 'invalid') throw new Error(result.reason);
       return result.records.length;

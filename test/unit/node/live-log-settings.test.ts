@@ -216,11 +216,9 @@ const rows: readonly Row[] = [
       return batch.compressionType(batch.attributes((await readBatches(scene.log)).at(-1)!, 0));
     },
   },
-  // LZ4's default level, 9, selects its fast mode. The other levels compress harder.
   ...(
     [
       ['gzip', '1', '9'],
-      ['lz4', '9', '12'],
       ['zstd', '1', '9'],
     ] as const
   ).map(([codec, from, to]) => ({

@@ -10,7 +10,7 @@ export const rules: TopicRules = {
   maxMessageBytes: 32 * MIB,
   maxDecompressedMessageBytes: 2 ** 31 - 1,
   compressionType: 'producer',
-  compressionLevels: { gzip: 1, lz4: 9, zstd: 3 },
+  compressionLevels: { gzip: 1, zstd: 3 },
 };
 export const fetching: DownConversionOptions = { magic: 1, fetchOffset: 0, maxBytes: MIB, firstBatchSizeMax: Infinity };
 

@@ -75,7 +75,7 @@ export const logConfig: LogConfig = {
   maxMessageBytes: 1_048_588,
   maxDecompressedMessageBytes: 2_147_483_639,
   compressionType: 'producer',
-  compressionLevels: { gzip: -1, lz4: 9, zstd: 3 },
+  compressionLevels: { gzip: -1, zstd: 3 },
   messageTimestampType: 'CreateTime',
   messageTimestampBeforeMaxMs: Number.MAX_SAFE_INTEGER,
   messageTimestampAfterMaxMs: 3_600_000,

@@ -21,7 +21,7 @@ export function* upConvert(bytes: Buffer, rules: TopicRules): Steps<Buffer | nul
 
   const wanted = rules.compressionType === 'producer' ? set.compressionType : rules.compressionType;
   const type = wanted === 'uncompressed' ? 'none' : wanted;
-  const level = type === 'none' || type === 'snappy' ? null : rules.compressionLevels[type];
+  const level = type === 'gzip' || type === 'zstd' ? rules.compressionLevels[type] : null;
   const output = new CompressedOutput(type, level);
   const writer = new RecordWriter(Math.min(bytes.length, output.pieceSize));
 

@@ -69,32 +69,6 @@ describe('codecs', () => {
     });
   }
 
-  test('lz4 round-trips at any level, and compresses better at higher levels', () => {
-    const inputs = [
-      Buffer.from('x'),
-      text.subarray(0, 70_000),
-      noise.subarray(0, 70_000),
-      Buffer.alloc(70_000),
-      Buffer.from('abc'.repeat(72)),
-    ];
-    for (const level of [1, 4, 8, 17]) {
-      for (const input of inputs) {
-        expect(decompress('lz4', compress('lz4', level, input), MAX).equals(input), `level ${level}`).toBe(true);
-      }
-    }
-    fc.assert(
-      fc.property(fc.uint8Array({ minLength: 1, maxLength: 3000, max: 4 }), (bytes) => {
-        const input = Buffer.from(bytes);
-        expect(decompress('lz4', compress('lz4', 12, input), MAX).equals(input)).toBe(true);
-      }),
-      { numRuns: 100 },
-    );
-    const size = (level: number | null) => compress('lz4', level, inputs[1]!).length;
-    expect(size(9)).toBe(size(null));
-    expect(size(4)).toBeLessThan(size(1));
-    expect(size(12)).toBeLessThan(size(9));
-  });
-
   test('an empty snappy-java stream decompresses to nothing', () => {
     expect(decompress('snappy', compress('snappy', null, Buffer.alloc(0)), MAX).length).toBe(0);
   });

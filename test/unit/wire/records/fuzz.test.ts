@@ -83,7 +83,7 @@ describe('damaged batches', () => {
             partition: 0,
             compactedTopic: false,
             compressionType: compressionType as 'producer',
-            compressionLevels: { gzip: -1, lz4: 9, zstd: 3 },
+            compressionLevels: { gzip: -1, zstd: 3 },
             timestampType: 'CreateTime',
             timestampBeforeMaxMs: 2 ** 63,
             timestampAfterMaxMs: 3_600_000,
