@@ -21,7 +21,7 @@ const readable = {
  * the bundle.
  */
 const BUNDLED_DEPENDENCIES =
-  /^(commander|cross-spawn|jose|pino|yaml|crc-32\/crc32c\.js|get-east-asian-width|valibot|@valibot\/to-json-schema|@cfworker\/json-schema|@marcbachmann\/cel-js)$/;
+  /^(commander|cross-spawn|jose|pino|yaml|crc-32\/crc32c\.js|get-east-asian-width|valibot|@valibot\/to-json-schema|@cfworker\/json-schema|@marcbachmann\/cel-js|@exodus\/bytes\/.*)$/;
 
 /** A virtual module that exports the library, and what the loader needs. */
 const ENTRY = 'ottla-bundle';

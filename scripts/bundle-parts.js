@@ -15,7 +15,7 @@ const PARTS = {
     'toolkit/control-api/(backend|kdc/refusals|seeds/(seed-journal|startup-work))',
     'releases/emulation/emulated-release',
     'toolkit/public/(?!chaos-handle|client-configs|copied-record|definition|operations|paused-calls).*',
-    'npm/crc-32',
+    'npm/(crc-32|@exodus)',
     'releases/old-clients/removed-versions',
     'security/(authorization/(acl-types|permissions)|tokens/delegation-tokens)',
   ],

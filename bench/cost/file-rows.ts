@@ -191,7 +191,7 @@ const seeds = rowsOf(
   {
     shape: 'a late byte that is not UTF-8',
     usual: 6_000_000,
-    diagnosis: /not UTF-8/,
+    diagnosis: /not valid UTF-8/,
     content: (size) => Buffer.from(`${'\n'.repeat(size)}\xff`, 'latin1'),
   },
 );

@@ -1,52 +1,62 @@
 /**
- * Decodes a text file as editors and shells save it. Every text file of a user is decoded here, which
- * test/unit/tidy-reads.test.ts checks.
+ * Decodes a user's text as UTF-8, or as UTF-16 if its byte order mark says so, because Windows PowerShell saves files
+ * that way. Every text file of a user is decoded here, which test/unit/tidy-reads.test.ts checks.
  */
-import { isUtf8 } from 'node:buffer';
+import { getBOMEncoding } from '@exodus/bytes/encoding-lite.js';
 
-const DOS_END_OF_FILE = '\x1a';
+/** UTF-32 and UTF-16 without a mark can pass for another encoding, but then have NULs. DOS ended files with Ctrl-Z. */
+// biome-ignore lint/suspicious/noControlCharactersInRegex: These are the characters to find.
+export const NOT_TEXT = /[\0\x1a]/;
+export const NOT_TEXT_PROBLEM = 'has a NUL or Ctrl-Z character';
 
-/**
- * Returns the text without its byte order mark, trailing whitespace and DOS's end-of-file mark. Returns null if it is
- * neither UTF-8 nor UTF-16: the bytes do not say which legacy encoding they use, and a wrong guess would silently change
- * the content.
- */
-export function decodeTextFile(bytes: Buffer): string | null {
-  const decoded = decodeUtf16(bytes) ?? (isUtf8(bytes) ? bytes.toString() : null);
-  if (decoded === null) return null;
-  const text = decoded.replace(/^\ufeff+/, '').trimEnd();
-  return text.endsWith(DOS_END_OF_FILE) ? text.slice(0, -1) : text;
+/** `head` is the start of the text. */
+export function encodingOf(head: Buffer): 'utf-8' | 'utf-16le' | 'utf-16be' {
+  return getBOMEncoding(head) ?? 'utf-8';
+}
+
+/** Returns UTF-8 without its byte order mark, in the same memory. */
+export function withoutMark(utf8: Buffer): Buffer {
+  return getBOMEncoding(utf8) === 'utf-8' ? utf8.subarray(3) : utf8;
 }
 
 /**
- * Returns the text without its byte order mark, and changes nothing else, because whitespace can belong to a secret.
- * Bytes that are neither UTF-16 nor UTF-8 become U+FFFD, as in Java, so a comment in a legacy encoding does no harm.
+ * Returns a function that decodes the chunks of a text in order. It refuses a legacy encoding, because the bytes do not
+ * say which one they use. `errorOf` gets a phrase such as "is not valid UTF-8".
+ */
+export function strictDecoder(
+  head: Buffer,
+  errorOf: (problem: string) => Error,
+): (chunk: Buffer, options: { readonly stream: boolean }) => string {
+  const decoder = new TextDecoder(encodingOf(head), { fatal: true });
+  return (chunk, options) => {
+    let text: string;
+    try {
+      text = decoder.decode(chunk, options);
+    } catch {
+      throw errorOf(`is not valid ${decoder.encoding.toUpperCase()}`);
+    }
+    if (NOT_TEXT.test(text)) throw errorOf(NOT_TEXT_PROBLEM);
+    return text;
+  };
+}
+
+/** Returns the text without trailing whitespace. `errorOf` gets the cause and the remedy, without a final period. */
+export function decodeTextFile(bytes: Buffer, errorOf: (line: number, problem: string) => Error): string {
+  const decode = strictDecoder(bytes, (problem) => errorOf(badLine(bytes), `the text ${problem}. Save it as UTF-8`));
+  return decode(bytes, { stream: false }).trimEnd();
+}
+
+/**
+ * Decodes a file in another program's format. Invalid bytes become U+FFFD, as in Java, so a comment in a legacy encoding
+ * does no harm. Whitespace stays, because it can belong to a secret.
  */
 export function decodeText(bytes: Buffer): string {
-  return (decodeUtf16(bytes) ?? bytes.toString()).replace(/^\ufeff+/, '');
+  return new TextDecoder(encodingOf(bytes)).decode(bytes);
 }
 
-/** Whether a program that knows neither UTF-16 nor byte order marks reads the same text as `decodeText`. */
-export function isUnmarkedUtf8(bytes: Buffer): boolean {
-  return decodeText(bytes) === bytes.toString();
-}
-
-/** Returns null if the bytes are not UTF-16. The text must begin with a byte order mark or an ASCII character. */
-export function decodeUtf16(bytes: Buffer): string | null {
-  const [first, second] = bytes;
-  const pairs = bytes.subarray(0, bytes.length - (bytes.length % 2));
-  // UTF-16 without a byte order mark is recognized by a zero byte in the first character, which is always ASCII.
-  if ((first === 0xff && second === 0xfe) || (first !== 0 && second === 0)) return pairs.toString('utf16le');
-  if ((first === 0xfe && second === 0xff) || (first === 0 && second !== 0)) {
-    return Buffer.from(pairs).swap16().toString('utf16le');
-  }
-  return null;
-}
-
-/** Returns the number of the first line that is not UTF-8, in bytes that `decodeTextFile` has refused. */
-export function undecodableLine(bytes: Buffer): number {
-  for (const [number, line] of numberedLines(bytes.toString('latin1'))) {
-    if (/[\x80-\xff]/.test(line) && !isUtf8(Buffer.from(line, 'latin1'))) return number;
+function badLine(bytes: Buffer): number {
+  for (const [number, line] of numberedLines(decodeText(bytes))) {
+    if (line.includes('\ufffd') || NOT_TEXT.test(line)) return number;
   }
   return 1;
 }

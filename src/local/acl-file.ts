@@ -1,7 +1,7 @@
 /** Reads a file of ACL rules as editors and shells save it. It holds JSON objects, or arrays of them, one after another. */
 import { quoted } from '../base/phrases.ts';
 import { runToCompletion } from '../base/steps.ts';
-import { decodeTextFile, undecodableLine } from '../base/text-file.ts';
+import { decodeTextFile } from '../base/text-file.ts';
 import { readFailure } from '../config/sources/read-failure.ts';
 import { readLimited } from '../io/limited-read.ts';
 import { checked } from '../toolkit/client/checked-input.ts';
@@ -29,10 +29,7 @@ export function readAclFile(path: string, purpose: Expansion['purpose']): Acl[] 
 }
 
 export function parseAclFile(path: string, bytes: Buffer, purpose: Expansion['purpose']): Acl[] {
-  const decoded = decodeTextFile(bytes);
-  if (decoded === null || decoded.includes('\0')) {
-    throw invalid(`${path}, line ${undecodableLine(bytes)}: this is not UTF-8 or UTF-16. Save the file as UTF-8.`);
-  }
+  const decoded = decodeTextFile(bytes, (line, problem) => invalid(`${path}, line ${line}: ${problem}.`));
   // A failed export leaves an empty file, which must not pass for one without rules.
   if (decoded === '') throw invalid(`${path} is empty. For no ACLs, write [].`);
   // A byte order mark is at the start of a later line if files were concatenated.

@@ -17,8 +17,8 @@ const JSON_LIMITS = { depthMax: 32, valuesMax: 2_000_000 } as const;
 /** Throws a StartError. */
 export function readSchemaExport(path: string): SchemaExport {
   try {
-    const text = decodeTextFile(readLimited(path, EXPORT_MIB_MAX * 2 ** 20));
-    if (text === null) throw new JsonSyntaxError('it is not text in UTF-8 or UTF-16');
+    const bytes = readLimited(path, EXPORT_MIB_MAX * 2 ** 20);
+    const text = decodeTextFile(bytes, (line, problem) => new Error(`In line ${line}, ${problem}.`));
     runToCompletion(assertJson(Buffer.from(text), JSON_LIMITS));
     return { path, ...readExport(JSON.parse(text)) };
   } catch (error) {

@@ -2,7 +2,7 @@
 import { dirname, extname, isAbsolute } from 'node:path';
 import { errorMessage } from '../base/error-text.ts';
 import { printable } from '../base/printable.ts';
-import { decodeTextFile, undecodableLine } from '../base/text-file.ts';
+import { decodeTextFile } from '../base/text-file.ts';
 import { isTooLarge, readLimited } from '../io/limited-read.ts';
 import { type Json, parseExactJson } from '../toolkit/json/exact-json.ts';
 import { JsonLimitError, JsonSyntaxError } from '../toolkit/json/json-reader.ts';
@@ -79,11 +79,7 @@ function readBytes(path: string): Buffer {
 
 function textOf(path: string, bytes: Buffer): string {
   if (bytes.length > SCHEMA_FILE_BYTES_MAX) throw tooLong(path);
-  const text = decodeTextFile(bytes);
-  if (text === null || text.includes('\0')) {
-    const place = text === null ? `${path}, line ${undecodableLine(bytes)}` : path;
-    throw invalid(`${place}: this is not text in UTF-8 or UTF-16. Save the schema as UTF-8.`);
-  }
+  const text = decodeTextFile(bytes, (line, problem) => invalid(`${path}, line ${line}: ${problem}.`));
   if (text === '') throw invalid(`${path} is empty.`);
   // Protobuf's line comments end only at an LF.
   const schema = text.replace(/\r+\n?/g, (end) => (end.endsWith('\n') ? '\n' : '\n'.repeat(end.length)));

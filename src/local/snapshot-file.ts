@@ -74,11 +74,9 @@ function readBytes(path: string): Buffer {
 }
 
 function decode(path: string, bytes: Buffer): string {
-  const text = decodeTextFile(bytes);
-  if (text !== null) return text.trim();
-  throw invalidOption(
-    `${path} is not text in UTF-8 or UTF-16. If it is compressed, unpack it. Otherwise save it as UTF-8.`,
-  );
+  return decodeTextFile(bytes, (line, problem) =>
+    invalidOption(`${path}, line ${line}: ${problem}. If the file is compressed, unpack it instead.`),
+  ).trim();
 }
 
 function parse(path: string, text: string): unknown {

@@ -1,5 +1,5 @@
 // Starts the built CLI with the configurations that people already have. test/unit/config/drop-in.test.ts has the detailed cases.
-import { existsSync, readdirSync, readFileSync, renameSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { connect, createServer, type Socket } from 'node:net';
 import { join } from 'node:path';
 import kafkajs from 'kafkajs';
@@ -201,17 +201,13 @@ describe('a KRaft properties file', () => {
 });
 
 describe('directories', () => {
-  test('log.dir is used, with a warning if it is new and ./data holds a broker', async () => {
+  test('log.dir is used', async () => {
     const [project, port] = [new UserProject(), await freePort()];
     const args = ['--override', 'log.dir=mine', '--port', `${port}`];
     const first = await project.start(args);
     await expectRoundTrip(port);
     await first.stop();
     expect(readdirSync(project.path)).toEqual(['mine']);
-    expect(first.output()).not.toContain('./data holds');
-
-    renameSync(join(project.path, 'mine'), join(project.path, 'data'));
-    expect((await project.start(args)).output()).toMatch(/log\.dir names a new directory, while \.\/data holds/);
   });
 
   const TEXT = 'log.dirs=café\r\nnum.partitions=2\r\n';

@@ -64,13 +64,6 @@ it('only files that no user writes are decoded without base/text-file.ts', () =>
   expect(pathsWhere(decodesItself)).toEqual(Object.values(OWN_DECODING).flat().sort());
 });
 
-it('only properties files, which may be ISO-8859-1, have their own choice of encoding', () => {
-  expect(pathsWhere((code) => code.includes('decodeUtf16('))).toEqual([
-    'src/base/text-file.ts',
-    'src/config/sources/properties-encoding.ts',
-  ]);
-});
-
 it.each([
   "fs.readFileSync(join(folder, name), 'utf8')",
   "await readFile(path, { encoding: 'utf-8' })",

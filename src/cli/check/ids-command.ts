@@ -24,9 +24,12 @@ export function idsQuery(flag: 'ids-command' | 'saved-command', command: string,
         const fail = (problem: string) => resolve(new Inconclusive(flag, `--${flag} ${problem}`));
         if (error?.killed) return fail('did not finish within --timeout.');
         if (error) return fail(exitText(error, String(stderr), shell));
-        const text = decodeTextFile(stdout);
-        if (text === null) return fail('must print UTF-8 text, with one ID per line.');
-        resolve(Array.from(numberedLines(text), ([, line]) => line.trim()));
+        try {
+          const text = decodeTextFile(stdout, () => new Error('must print UTF-8 text, with one ID per line.'));
+          resolve(Array.from(numberedLines(text), ([, line]) => line.trim()));
+        } catch (refusal) {
+          fail((refusal as Error).message);
+        }
       }).stdin?.end();
     });
 }

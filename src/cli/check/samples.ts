@@ -30,7 +30,7 @@ export async function readSamples(flags: Flags, schemas: ProduceOptions): Promis
   else {
     try {
       const stream = process.getBuiltinModule('node:fs').createReadStream(input);
-      const { pieces, isArray } = await splitJson(asUtf8(stream, { isJson: true }));
+      const { pieces, isArray } = await splitJson(asUtf8(stream));
       let index = 0;
       for await (const group of pieces) {
         for (const piece of group) add(piece, isArray ? `records[${index++}]` : `line ${++index}`);

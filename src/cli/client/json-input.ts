@@ -1,4 +1,5 @@
 /** Splits the input of `ottla produce --json` into records. Like a seed file, it has one per line or is one array. */
+import { isWhitespace } from '../../toolkit/json/json-literals.ts';
 import { TestkitError } from '../../toolkit/public/errors.ts';
 import { peek } from './input-encoding.ts';
 import { PIECE_BYTES_MAX, splitInput } from './split-input.ts';
@@ -6,7 +7,7 @@ import { PIECE_BYTES_MAX, splitInput } from './split-input.ts';
 /** Input that begins with more whitespace than this is read line by line. */
 const LEADING_WHITESPACE_MAX = 64 * 1024;
 const [QUOTE, BACKSLASH, COMMA, OPEN_ARRAY, CLOSE_ARRAY, OPEN_OBJECT, CLOSE_OBJECT] = Buffer.from('"\\,[]{}');
-const [LINE_FEED, CARRIAGE_RETURN, DOS_END_OF_FILE] = [0x0a, 0x0d, 0x1a];
+const [LINE_FEED, CARRIAGE_RETURN] = [0x0a, 0x0d];
 
 export interface JsonInput {
   readonly isArray: boolean;
@@ -15,19 +16,12 @@ export interface JsonInput {
 }
 
 export async function splitJson(input: AsyncIterable<Buffer>): Promise<JsonInput> {
-  const { head, all } = await peek(input, (bytes) => !bytes.every(isBlank) || bytes.length > LEADING_WHITESPACE_MAX);
-  const isArray = head.find((byte) => !isBlank(byte)) === OPEN_ARRAY;
-  return { isArray, pieces: isArray ? arrayElements(all) : jsonLines(all) };
-}
-
-function isBlank(byte: number): boolean {
-  return byte === 0x20 || byte === LINE_FEED || byte === CARRIAGE_RETURN || byte === 0x09 || byte === DOS_END_OF_FILE;
-}
-
-async function* jsonLines(input: AsyncIterable<Buffer>): AsyncGenerator<Buffer[]> {
-  for await (const lines of splitInput(withLineFeeds(input), Buffer.of(LINE_FEED))) {
-    yield lines.map((line) => (line.at(-1) === DOS_END_OF_FILE ? line.subarray(0, -1) : line));
-  }
+  const { head, all } = await peek(
+    input,
+    (bytes) => !bytes.every(isWhitespace) || bytes.length > LEADING_WHITESPACE_MAX,
+  );
+  const isArray = head.find((byte) => !isWhitespace(byte)) === OPEN_ARRAY;
+  return { isArray, pieces: isArray ? arrayElements(all) : splitInput(withLineFeeds(all), Buffer.of(LINE_FEED)) };
 }
 
 /** Turns each CR and CRLF into an LF. This is safe, because a JSON string cannot contain a raw carriage return. */
@@ -104,7 +98,7 @@ class ArrayScanner {
     const element = Buffer.concat([...this.#parts, lastPart]);
     [this.#parts, this.#partBytes] = [[], 0];
 
-    if (!element.every(isBlank)) elements.push(element);
+    if (!element.every(isWhitespace)) elements.push(element);
     else if (this.#count > 0 || !this.isClosed) return `records[${this.#count}] is missing. Remove the extra comma.`;
     this.#count++;
     return null;
@@ -122,5 +116,7 @@ class ArrayScanner {
 }
 
 function problemAfterArray(rest: Buffer): string | null {
-  return rest.every(isBlank) ? null : 'There is text after the JSON array. Give one array, or one record per line.';
+  return rest.every(isWhitespace)
+    ? null
+    : 'There is text after the JSON array. Give one array, or one record per line.';
 }

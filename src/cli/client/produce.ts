@@ -251,7 +251,7 @@ async function splitStandardInput(context: Context, flags: ProduceFlags): Promis
   const { delimiter, json, valueSchema, valueFormat } = flags;
   const isText = (delimiter !== '' && !Buffer.isBuffer(delimiter)) || (valueSchema ?? valueFormat) !== undefined;
   const remedy = "Save it as UTF-8, or write it unchanged as one record with --delimiter ''.";
-  const bytes = isText ? asUtf8(readInput(context), { isJson: json === true, remedy }) : readInput(context);
+  const bytes = isText ? asUtf8(readInput(context), remedy) : readInput(context);
   if (delimiter !== undefined) return { pieces: splitInput(bytes, Buffer.from(delimiter)), nameOf: numbered('record') };
   if (json !== true) return { pieces: warningOfSplitJson(context, textLines(bytes)), nameOf: numbered('line') };
   const { pieces, isArray } = await splitJson(bytes);

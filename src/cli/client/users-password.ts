@@ -16,6 +16,7 @@ export async function readNewPassword(context: Context, user: string): Promise<s
   if (bytes.length > INPUT_BYTES_MAX) throw invalid(`The password must have at most ${PASSWORD_BYTES_MAX} bytes.`);
   // Spaces belong to the password, so only the byte order mark and the line end are removed.
   const [password, ...rest] = decodeText(bytes).split(/[\r\n]/);
+  if (password?.includes('\0')) throw invalid('The password has a NUL character. Pass it as UTF-8.');
   if (rest.some((line) => line !== '')) throw invalid('Standard input has several lines. Pass only the password.');
   if (!password) throw invalid('Standard input has no password. Pipe one in, use a terminal, or pass --new-password.');
   return password;

@@ -2,7 +2,7 @@
 import { type Command, Option } from 'commander';
 import { errorMessage } from '../../base/error-text.ts';
 import { counted, quoted } from '../../base/phrases.ts';
-import { decodeTextFile, numberedLines, undecodableLine } from '../../base/text-file.ts';
+import { decodeTextFile, numberedLines } from '../../base/text-file.ts';
 import { IDS_MAX } from '../../toolkit/control-api/delivery/operations.ts';
 import type { DeliveryCheck, DeliveryGuarantee, DeliveryReport } from '../../toolkit/public/delivery.ts';
 import { TestkitError } from '../../toolkit/public/errors.ts';
@@ -97,8 +97,7 @@ async function readIds({ input }: Context, path: string): Promise<string[]> {
     throw unreadable(errorMessage(cause));
   });
   if (bytes.length > bytesMax) throw unreadable(`it exceeds the limit of ${FILE_MIB_MAX} MiB`);
-  const text = decodeTextFile(bytes);
-  if (text === null) throw unreadable(`line ${undecodableLine(bytes)} is not valid text. Save it as UTF-8`);
+  const text = decodeTextFile(bytes, (line, problem) => unreadable(`in line ${line}, ${problem}`));
   const ids: string[] = [];
   for (const [, line] of numberedLines(text)) {
     // Database shells pad their columns.

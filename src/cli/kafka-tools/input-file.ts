@@ -1,4 +1,5 @@
-import { decodeText, decodeTextFile, isUnmarkedUtf8 } from '../../base/text-file.ts';
+import { getBOMEncoding } from '@exodus/bytes/encoding-lite.js';
+import { decodeText } from '../../base/text-file.ts';
 import { readFailure } from '../../config/sources/read-failure.ts';
 import { readLimited } from '../../io/limited-read.ts';
 import { ToolError } from './tool-error.ts';
@@ -15,12 +16,11 @@ export function readInputFile(path: string, bytesMax: number): Buffer {
 
 /** Like `readInputFile`, for text. Kafka's tools accept bytes that are not UTF-8, so they are not refused. */
 export function readInputText(path: string, bytesMax: number): string {
-  const bytes = readInputFile(path, bytesMax);
-  return decodeTextFile(bytes) ?? decodeText(bytes);
+  return decodeText(readInputFile(path, bytesMax)).trimEnd();
 }
 
 /** Kafka's tools read a file of JSON or CSV as UTF-8 without a byte order mark. */
 export function tolerateEncoding(options: ToolOptions, path: string, bytes: Buffer): void {
-  if (isUnmarkedUtf8(bytes)) return;
+  if (getBOMEncoding(bytes) === null) return;
   options.tolerate(`the encoding of ${path}`, 'Save it as UTF-8 without a byte order mark.');
 }

@@ -42,8 +42,7 @@ export function readOptionsFile(path: string): Buffer {
 
 /** Throws a StartError. */
 export function parseJsonOptions(bytes: Buffer): DefinedOptions & { readonly brokers?: number } {
-  const text = decodeTextFile(bytes);
-  if (text === null) throw invalidOption('--options is not valid UTF-8. Encode the JSON as UTF-8.');
+  const text = decodeTextFile(bytes, (line, problem) => invalidOption(`--options, line ${line}: ${problem}.`));
   const fields = fieldsOf(Buffer.from(text.trim()));
   const callback = OPTION_ROWS.find(([name, row]) => name in fields && isCallback(row))?.[0];
   if (callback !== undefined)

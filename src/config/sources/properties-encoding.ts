@@ -1,23 +1,15 @@
-/** Decodes a properties file as editors save it: UTF-8 or UTF-16, with or without a byte order mark, or ISO-8859-1. */
+/** Decodes a properties file. If it is not Unicode, it is ISO-8859-1, as Apache Kafka always assumes. */
 import { isUtf8 } from 'node:buffer';
-import { decodeUtf16 } from '../../base/text-file.ts';
+import { decodeText, encodingOf, withoutMark } from '../../base/text-file.ts';
 import { ConfigError } from '../config-key.ts';
 
 export function decodeProperties(bytes: Buffer): string {
-  // This removes byte order marks, which appear mid-text in concatenated files, and DOS's end-of-file mark, Ctrl-Z.
-  const text = decode(bytes).replaceAll('\ufeff', '').replaceAll('\x1a', '');
-  if (text.includes('\0')) throw new ConfigError('it is not text in UTF-8, UTF-16 or ISO-8859-1');
-  return text;
+  const text = encodingOf(bytes) === 'utf-8' && !isUtf8(bytes) ? decodeLatin1(bytes) : decodeText(bytes);
+  if (text.includes('\0')) throw new ConfigError('it has a NUL character. Save it as UTF-8.');
+  // The format allows these in a name or a value, so the marks of concatenated files would silently change a setting.
+  return text.replaceAll('\ufeff', '').replaceAll('\x1a', '');
 }
 
-function decode(bytes: Buffer): string {
-  const utf16 = decodeUtf16(bytes);
-  if (utf16 !== null) return utf16;
-  if (isUtf8(bytes)) return bytes.toString('utf8');
-  return decodeLatin1(bytes);
-}
-
-/** Drops UTF-8's byte order mark, which would otherwise become part of the first setting's name. */
 export function decodeLatin1(bytes: Buffer): string {
-  return bytes.toString('latin1').replace(/^\xef\xbb\xbf/, '');
+  return withoutMark(bytes).toString('latin1');
 }

@@ -1,6 +1,6 @@
 /** What the test KDC keeps in a data directory, so that clients and their tickets outlive a restart. */
 import { join } from 'node:path';
-import { decodeTextFile } from '../../base/text-file.ts';
+import { decodeText } from '../../base/text-file.ts';
 import { OWNER_ONLY, readIfPresent, replaceFileWithMode } from '../../io/private-files.ts';
 import { StartError } from '../../node/public-errors.ts';
 import { KDC_STATE_FILE } from '../../quorum/directory-contents.ts';
@@ -20,7 +20,7 @@ export function readKdcState(directory: string): KdcState | null {
   const path = join(directory, KDC_STATE_FILE);
   const bytes = readIfPresent(path);
   if (bytes === null) return null;
-  const state = parsed(decodeTextFile(bytes) ?? '');
+  const state = parsed(decodeText(bytes));
   if (state !== null) return state;
   throw new StartError(
     `${path} does not hold the secret, port and users of a KDC. Restore it, or delete it to create a new secret, ` +

@@ -3,7 +3,7 @@ import { dirname, resolve } from 'node:path';
 import { isAlias, isMap, isNode, isScalar, isSeq, LineCounter, type Scalar, type YAMLMap } from 'yaml';
 import { nearestName } from '../../base/closest-name.ts';
 import { printable } from '../../base/printable.ts';
-import { decodeTextFile, undecodableLine } from '../../base/text-file.ts';
+import { decodeTextFile } from '../../base/text-file.ts';
 import { invalidOption } from '../checked-options.ts';
 import { flagOnlyProblem } from '../start/option-table.ts';
 import { PATH, type Shape } from './fields.ts';
@@ -33,8 +33,8 @@ export class YamlFile {
 
   constructor(path: string, bytes: Buffer) {
     this.#path = path;
-    const text = decodeTextFile(bytes)?.replace(/\r+\n?/g, (end) => '\n'.repeat(end.endsWith('\n') ? 1 : end.length));
-    if (text === undefined) this.fail(undecodableLine(bytes), 'This is not UTF-8 or UTF-16. Save the file as UTF-8.');
+    const decoded = decodeTextFile(bytes, (line, problem) => this.fail(line, `${problem}.`));
+    const text = decoded.replace(/\r+\n?/g, (end) => '\n'.repeat(end.endsWith('\n') ? 1 : end.length));
     const pasted = text.split('\n').findIndex((line) => /^(```|[ -]*([\w.]+:)?\u00a0)/.test(line));
     if (pasted >= 0) this.fail(pasted + 1, 'Remove the Markdown fence or the non-breaking space from this line.');
     this.#document = parseYaml(`${text}\n`, this.#counter, (offset, message) =>

@@ -1,9 +1,9 @@
 /** Reads the body of a request within limits on its size and its time. */
 import { isUtf8 } from 'node:buffer';
 import type { IncomingMessage, ServerResponse } from 'node:http';
-import { StringDecoder } from 'node:string_decoder';
 import { unlessAborted, type Waits } from '../../base/abortable-waits.ts';
 import type { Steps } from '../../base/steps.ts';
+import { strictDecoder, withoutMark } from '../../base/text-file.ts';
 import { BYTES_PER_STEP } from '../json/json-literals.ts';
 import { HttpError } from './responses.ts';
 
@@ -57,24 +57,19 @@ export async function readBody({ request, response, bytesMax, reserve, timer, si
   return Buffer.concat([...blocks.splice(0), ...chunks.splice(0)]);
 }
 
-/** Returns the body as UTF-8 without a byte order mark. */
+/** Returns the body as UTF-8 without a byte order mark. A file from Windows PowerShell is UTF-16. */
 export function* utf8Of(body: Buffer, reserve: BodyOptions['reserve']): Steps<Buffer> {
-  // Windows PowerShell writes files as UTF-16 with a byte order mark.
-  if (body[0] === 0xff && body[1] === 0xfe) return yield* fromUtf16(body.subarray(2), reserve);
-  if (!isUtf8(body)) throw new HttpError(400, 'OTTLA_INVALID_ARGUMENT', 'The body is not valid UTF-8.');
-  return body.toString('utf8', 0, 3) === '\uFEFF' ? body.subarray(3) : body;
-}
-
-function* fromUtf16(body: Buffer, reserve: BodyOptions['reserve']): Steps<Buffer> {
-  const decoder = new StringDecoder('utf16le');
+  if (isUtf8(body)) return withoutMark(body);
+  const decode = strictDecoder(body, (problem) => new HttpError(400, 'OTTLA_INVALID_ARGUMENT', `The body ${problem}.`));
   const parts: Buffer[] = [];
   for (let start = 0; start < body.length; start += BYTES_PER_STEP) {
-    const part = Buffer.from(decoder.write(body.subarray(start, start + BYTES_PER_STEP)));
+    const end = start + BYTES_PER_STEP;
+    const part = Buffer.from(decode(body.subarray(start, end), { stream: end < body.length }));
     reserve(part.length);
     parts.push(part);
     yield;
   }
-  return Buffer.concat([...parts, Buffer.from(decoder.end())]);
+  return Buffer.concat(parts);
 }
 
 function tooLarge(bytesMax: number): HttpError {

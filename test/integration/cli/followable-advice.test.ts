@@ -130,7 +130,7 @@ test.each([
   [plain, 'security.protocol=SSL', 'does not use TLS'],
   [plain, LOGIN.trim(), 'refused the login'],
   [sasl, `${LOGIN}sasl.password=wrong`, 'refused the login'],
-  [plain, 'acks=1', 'UTF-32'],
+  [plain, 'acks=1', 'NUL'],
 ])('the advice of a console producer without a file (%#)', async ({ bootstrapServers }, settings, cause) => {
   const name = 'kafka-console-producer';
   const properties = settings.split('\n').flatMap((setting) => ['--command-property', setting]);

@@ -92,7 +92,7 @@ describe('an ACL file', () => {
     ['{"principal":"x","topic":"a","topic":"b"}', '"topic" appears twice'],
     ['\r\n', 'is empty'],
     ['["bob"]', 'must be an object'],
-    [Buffer.from(`${first}\n${second}`, 'latin1'), 'line 2: this is not UTF-8'],
+    [Buffer.from(`${first}\n${second}`, 'latin1'), 'line 2: the text is not valid UTF-8'],
   ])('with mistake %# is refused', (content, message) => {
     expect(() => parse(content)).toThrow(message);
   });

@@ -33,7 +33,6 @@ describe.each<[string, (text: string) => Buffer]>([
   ['UTF-8 with a byte order mark', (text) => Buffer.from(`\ufeff${text}`)],
   ['UTF-16LE', (text) => Buffer.from(`\ufeff${text}`, 'utf16le')],
   ['UTF-16BE', (text) => Buffer.from(`\ufeff${text}`, 'utf16le').swap16()],
-  ['UTF-16LE without a byte order mark', (text) => Buffer.from(text, 'utf16le')],
 ])('in %s', (_name, encode) => {
   const file = (name: string, text: string) => saved(name, encode(text));
   const schema = '{"type":"string","doc":"Größe"}';

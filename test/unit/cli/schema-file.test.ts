@@ -6,11 +6,11 @@ const utf16 = (text: string) => Buffer.from(text, 'utf16le');
 
 test.each([
   ['a byte order mark', Buffer.from(`\ufeff${TEXT}`)],
-  ['CRLF and an end-of-file mark', Buffer.from(`${TEXT.replaceAll('\n', '\r\n')}\x1a`)],
+  ['CRLF', Buffer.from(TEXT.replaceAll('\n', '\r\n'))],
   ['doubled carriage returns', Buffer.from(TEXT.replaceAll('\n', '\r\r\n'))],
   ['only carriage returns', Buffer.from(TEXT.replaceAll('\n', '\r'))],
   ['UTF-16', utf16(`\ufeff${TEXT}\r\n`)],
-  ['big-endian UTF-16 without a mark', utf16(TEXT).swap16()],
+  ['big-endian UTF-16', utf16(`\ufeff${TEXT}`).swap16()],
 ])('a file with %s keeps its text and its line numbers', (_, bytes) => {
   expect(parseSchemaFile('A.PROTO', bytes)).toEqual({ type: 'PROTOBUF', schema: TEXT });
 });
@@ -23,8 +23,8 @@ test('a .json file is Avro only if JSON Schema could not have its type', () => {
 
 test.each([
   ['a.avsc', Buffer.from('\r\n{\r\n  "type": "int",\r\n}'), /a\.avsc is not valid JSON.*line 4, column 1/],
-  ['a.proto', Buffer.from(TEXT, 'latin1'), /a\.proto, line 2: this is not text in UTF-8/],
-  ['a.proto', Buffer.of(0xff, 0xfe, 0, 0, 0x61, 0, 0, 0), /a\.proto: this is not text/],
+  ['a.proto', Buffer.from(TEXT, 'latin1'), /a\.proto, line 2: the text is not valid UTF-8/],
+  ['a.proto', Buffer.of(0xff, 0xfe, 0, 0, 0x61, 0, 0, 0), /a\.proto, line 1: the text has a NUL.*Save it as UTF-8/],
   ['a.avsc', Buffer.from('\ufeff\n'), /a\.avsc is empty/],
   ['a.avsc', Buffer.alloc(1024 * 1024 + 1, '1'), /a\.avsc is longer than 1048576 characters/],
   ['a.json', Buffer.from('{"schema":"\\"int\\""}'), /jq -r \.schema/],

@@ -348,8 +348,6 @@ describe('a properties file', () => {
     ['ASCII with an escape', Buffer.from(text.replace('\u00e9', '\\u00e9')), false],
     ['UTF-16LE', utf16(`\ufeff${text}`), false],
     ['UTF-16BE', utf16(`\ufeff${text}`).swap16(), false],
-    ['UTF-16LE without a byte order mark', utf16(text), false],
-    ['UTF-16BE without a byte order mark', utf16(text).swap16(), false],
   ])('is read in %s', (_name, bytes, warns) => {
     const config = loadNodeConfig({ file: named(bytes), isFormatted: nowhere });
     expect([config.nodeId, config.logDirs]).toEqual([7, ['caf\u00e9']]);
@@ -357,8 +355,8 @@ describe('a properties file', () => {
   });
 
   test('that is not text, or has a broken escape, is named', () => {
-    expect(() => loadNodeConfig({ file: named(Buffer.from([1, 2, 3, 0, 0])) })).toThrow(
-      'cannot read my.properties: it is not text',
+    expect(() => loadNodeConfig({ file: named(utf16(text)) })).toThrow(
+      'cannot read my.properties: it has a NUL character. Save it as UTF-8.',
     );
     expect(() => loadNodeConfig({ file: named('\nlog.dirs=C:\\users') })).toThrow(
       /my.properties.*Line 2.*forward slashes/,

@@ -124,7 +124,7 @@ async function writeInput(
   { parse, writer }: { parse: Parser; writer: LineWriter },
   interrupted: AbortSignal,
 ): Promise<void> {
-  const chunks = linesOf(asUtf8(untilEndKey(stdin, stdin), { isJson: false }));
+  const chunks = linesOf(asUtf8(untilEndKey(stdin, stdin)));
   let number = 0;
   try {
     for (;;) {

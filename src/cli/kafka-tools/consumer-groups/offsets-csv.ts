@@ -29,8 +29,7 @@ export function csvLine({ group, topic, partition, offset }: GroupOffset, onlyGr
 export function readOffsets(options: ToolOptions, onlyGroup: string | undefined): GroupOffset[] {
   const path = options.required('from-file');
   const bytes = readBytes(path);
-  const text = decodeTextFile(bytes);
-  if (text === null) throw new ToolError(`${path} is neither UTF-8 nor UTF-16. Save it as UTF-8.`);
+  const text = decodeTextFile(bytes, (line, problem) => new ToolError(`${path}, line ${line}: ${problem}.`));
   tolerateEncoding(options, path, bytes);
   if (/^(\r?\n|Warn: Partition )|\n(\r?\n|Warn: Partition )/.test(text))
     options.tolerate(`the empty lines and warnings in ${path}`, 'Remove them.');

@@ -3,7 +3,7 @@
 import * as v from 'valibot';
 import { shortened } from '../../../base/phrases.ts';
 import { runToCompletion } from '../../../base/steps.ts';
-import { decodeText, decodeTextFile } from '../../../base/text-file.ts';
+import { decodeText } from '../../../base/text-file.ts';
 import type { PartitionOffset } from '../../../toolkit/client/admin/committed-offsets.ts';
 import { partitionName } from '../../../toolkit/client/admin/phrases.ts';
 import { JsonLimitError, JsonReader, JsonSyntaxError } from '../../../toolkit/json/json-reader.ts';
@@ -88,7 +88,7 @@ function read<Entries extends v.ObjectEntries>(
   entries: Entries,
 ): v.InferOutput<v.ObjectSchema<Entries, undefined>> {
   const bytes = readInputFile(path, FILE_BYTES_MAX);
-  const text = firstValue(options, path, Buffer.from(decodeTextFile(bytes) ?? decodeText(bytes)));
+  const text = firstValue(options, path, Buffer.from(decodeText(bytes)));
   const result = v.safeParse(v.object(entries), JSON.parse(text), { abortEarly: true });
   if (!result.success)
     throw new ToolError(

@@ -1,6 +1,6 @@
 /** Parses a seed file as editors and shells save it. It holds one record per line, or one JSON array of records. */
 
-import { decodeTextFile, numberedLines, undecodableLine } from '../../../base/text-file.ts';
+import { decodeTextFile, numberedLines } from '../../../base/text-file.ts';
 import type { EncodedRecord } from '../../client/records/encoded-record.ts';
 import { newRecordFromJson, newRecordsFromJson } from '../../client/records/record-json.ts';
 import { TestkitError } from '../../public/errors.ts';
@@ -16,11 +16,9 @@ export function parseSeedFile(
   onRecord?: (record: EncodedRecord) => void,
   schemas: ProduceOptions = {},
 ): { records: EncodedRecord[]; file: SeedFile } {
-  const text = decodeTextFile(bytes);
-  if (text === null) {
-    const problem = 'this is not UTF-8 or UTF-16. Save the file as UTF-8, and put binary data in "valueBase64".';
-    throw invalid(path, undecodableLine(bytes), problem);
-  }
+  const text = decodeTextFile(bytes, (line, problem) =>
+    invalid(path, line, `${problem}, and put binary data in "valueBase64".`),
+  );
   if (/^\s*\[\s*[{\]]/.test(text)) {
     const records = newRecordsFromJson(text.trim(), path, onRecord, schemas);
     return { records, file: { path, recordCount: records.length, lines: null } };

@@ -29,13 +29,7 @@ describe.each([
     ['UTF-16 with a delimiter', ['--delimiter', ';'], utf16('\ufeffa;b'), ['a', 'b']],
     ['a UTF-8 byte order mark with a delimiter', ['--delimiter', ';'], '\ufeffa;b', ['a', 'b']],
     ['only a byte order mark', [], utf16('\ufeff'), []],
-    ['JSON in UTF-16 without a byte order mark', ['--json'], utf16('{"value":"ü"}\n{"value":2}\n'), ['ü', '2']],
-    [
-      'concatenated JSON files',
-      ['--json'],
-      '\ufeff{"value":1}\r{"value":2}\r\r\n\ufeff{"value":3}\n\x1a',
-      ['1', '2', '3'],
-    ],
+    ['concatenated JSON files', ['--json'], '\ufeff{"value":1}\r{"value":2}\r\r\n\ufeff{"value":3}\n', ['1', '2', '3']],
     [
       'an indented JSON array',
       ['--json'],
@@ -71,7 +65,8 @@ describe.each([
 
   test.each([
     [[], Buffer.of(0xff, 0xfe, 0x61), /UTF-16.*--delimiter ''/],
-    [[], Buffer.of(0xff, 0xfe, 0, 0, 0x61, 0, 0, 0), /UTF-32/],
+    [[], Buffer.of(0xff, 0xfe, 0, 0, 0x61, 0, 0, 0), /NUL.*Save it as UTF-8/],
+    [['--json'], utf16('{"value":"ü"}\n'), /line 1: .*NUL.*Save it as UTF-8/],
     [['--json'], '[{"value":1},\n{"valeu":2}]', /records\[1\].*valeu.*1 record was written/],
     [['--json'], '[{"value":1},{"value":2}', /array is not closed/],
     [['--json'], '[{"value":1},]', /records\[1\] is missing/],

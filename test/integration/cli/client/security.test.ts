@@ -57,6 +57,7 @@ describe('one broker', { timeout: 60_000 }, () => {
   test('a password file from PowerShell is decoded', async () => {
     await outputOf(admin('users set ida', { input: Buffer.from('\ufeffsécret\r\n', 'utf16le') }));
     await outputOf(as('ida:sécret')('topics'));
+    expect((await admin('users set ida', { input: Buffer.from('secret', 'utf16le') })).stderr).toContain('as UTF-8');
   });
 
   test('a removal on a terminal needs confirmation', async () => {

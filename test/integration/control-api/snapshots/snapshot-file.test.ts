@@ -32,9 +32,9 @@ function read(content: string | Buffer) {
 describe('a snapshot file', () => {
   it.each([
     ['UTF-8 with a byte order mark', `\ufeff${text}`],
-    ['indented JSON with CRLF and Ctrl-Z', `${JSON.stringify(exported, null, 2).replaceAll('\n', '\r\n')}\r\n\x1a`],
+    ['indented JSON with CRLF', `${JSON.stringify(exported, null, 2).replaceAll('\n', '\r\n')}\r\n`],
     ['UTF-16LE, as PowerShell saves it', Buffer.from(`\ufeff${text}\r\n`, 'utf16le')],
-    ['UTF-16BE', Buffer.from(text, 'utf16le').swap16()],
+    ['UTF-16BE', Buffer.from(`\ufeff${text}`, 'utf16le').swap16()],
   ])('may be %s', (_name, content) => {
     expect(read(content)).toEqual(exported);
   });
@@ -42,8 +42,8 @@ describe('a snapshot file', () => {
   it.each([
     ['is empty', ''],
     ['is not valid JSON', text.slice(0, -5)],
-    ['is not text in UTF-8', Buffer.from(text, 'latin1')],
-    ['If it is compressed', gzipSync(text)],
+    ['is not valid UTF-8', Buffer.from(text, 'latin1')],
+    ['If the file is compressed', gzipSync(text)],
     ['is not an exported snapshot', 'null'],
     ['has only the ID', JSON.stringify(snapshot)],
     ['Upgrade Ottla', JSON.stringify({ ...exported, version: 2 })],

@@ -11,9 +11,8 @@ describe('a seed file', () => {
     ['with CRLF and blank lines', `\r\n${LINES.join('\r\n  \r\n')}\r\n\r\n`],
     ['with CR', LINES.join('\r')],
     ['concatenated from files with a byte order mark', LINES.map((line) => `\ufeff${line}\n`).join('')],
-    ['with a DOS end-of-file mark', `${LINES.join('\r\n')}\r\n\x1a`],
     ['from PowerShell', utf16(`\ufeff${LINES.join('\r\n')}\r\n`)],
-    ['in UTF-16BE without a byte order mark', utf16(LINES.join('\n')).swap16()],
+    ['in UTF-16BE', utf16(`\ufeff${LINES.join('\n')}`).swap16()],
     ['as a formatted array', `\ufeff${JSON.stringify(JSON.parse(`[${LINES}]`), null, 2)}`],
   ])('is read %s', (_form, content) => {
     expect(parse(content).records).toEqual([
@@ -24,7 +23,13 @@ describe('a seed file', () => {
 
   it.each([
     [`${LINES[0]}\r\n\r\n{"value":`, 'orders.jsonl, line 3: this is not valid JSON'],
-    [Buffer.from(`{"value":1}\n${LINES[0]}`, 'latin1'), 'orders.jsonl, line 2: this is not UTF-8 or UTF-16'],
+    [
+      Buffer.from(`{"value":1}\n${LINES[0]}`, 'latin1'),
+      'orders.jsonl, line 2: the text is not valid UTF-8. Save it as UTF-8',
+    ],
+    [utf16('{"value":1}'), 'line 1: the text has a NUL or Ctrl-Z character. Save it as UTF-8'],
+    [utf16('\ufeff{"value":1}\r\n\x1a'), 'line 2: the text has a NUL or Ctrl-Z character'],
+    [utf16('\ufeff{"value":1}\r\n{"value":"\ud800"}'), 'line 2: the text is not valid UTF-16LE'],
     ['{\n  "value": 1\n}', 'orders.jsonl, line 1: a record must be on one line'],
     ['[{"value":1},{"total":2}]', 'orders.jsonl: records[1]: a record has no field "total"'],
   ])('is refused with the location of the error: %#', (content, message) => {

@@ -48,7 +48,6 @@ describe('JAAS', () => {
     ['CR', FILE.replaceAll('\n', '\r')],
     ['UTF-16LE', Buffer.from(`\ufeff${FILE}`, 'utf16le')],
     ['UTF-16BE', Buffer.from(`\ufeff${FILE}`, 'utf16le').swap16()],
-    ['UTF-16LE and no byte order mark', Buffer.from(FILE, 'utf16le')],
     ['no-break spaces', FILE.replaceAll(' ', '\u00a0')],
     ['a # comment and no last semicolon', `# it's ours\n${FILE.replace('};', '}')}`],
     ["another program's section", `Client { org.apache.zookeeper.server.auth.DigestLoginModule required; };${FILE}`],
