@@ -137,9 +137,10 @@ const PARTS = {
     'local/snapshot-.*',
     'replication/partition-reset',
     'toolkit/public/(chaos-handle|copied-record|definition|operations)',
-    'npm/valibot',
   ],
-  client: ['toolkit/client', 'toolkit/json'],
+  valibot: ['npm/valibot'],
+  client: ['toolkit/client'],
+  json: ['toolkit/json'],
   // The help, the other commands' arguments and the hints for a mistyped command line.
   usage: ['cli/(help-text|usage-hints|run/run-arguments|client/command-names)'],
   commands: [

@@ -2,7 +2,8 @@
 import { ConfigError, settingError } from './config-key.ts';
 import { listText } from './config-value.ts';
 
-export type SecurityProtocol = 'PLAINTEXT' | 'SSL' | 'SASL_PLAINTEXT' | 'SASL_SSL';
+export const SECURITY_PROTOCOLS = ['PLAINTEXT', 'SSL', 'SASL_PLAINTEXT', 'SASL_SSL'] as const;
+export type SecurityProtocol = (typeof SECURITY_PROTOCOLS)[number];
 
 export interface Listener {
   /** The name in upper case, which is how Kafka normalises listener names. */
@@ -27,17 +28,15 @@ export interface QuorumVoter extends Endpoint {
   readonly voterId: number;
 }
 
-const securityProtocols: readonly string[] = ['PLAINTEXT', 'SSL', 'SASL_PLAINTEXT', 'SASL_SSL'];
-
 export function parseSecurityProtocol(text: string, setting: string): SecurityProtocol {
-  const upper = text.toUpperCase();
-  if (!securityProtocols.includes(upper)) {
+  const protocol = SECURITY_PROTOCOLS.find((each) => each === text.toUpperCase());
+  if (protocol === undefined) {
     throw settingError(
-      `${setting} has the unknown protocol "${text}". Use one of: ${securityProtocols.join(', ')}.`,
+      `${setting} has the unknown protocol "${text}". Use one of: ${SECURITY_PROTOCOLS.join(', ')}.`,
       setting,
     );
   }
-  return upper as SecurityProtocol; // one of the four, as just checked
+  return protocol;
 }
 
 /** `listener.security.protocol.map`: `NAME:PROTOCOL,…`. */

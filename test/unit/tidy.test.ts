@@ -38,7 +38,7 @@ const rules: Record<string, readonly string[]> = {
   'old-clients': [...SERVED, 'apis', 'log'],
   emulation: [...SERVED, 'apis'],
   monitoring: SERVED,
-  public: ['base'],
+  public: ['base', 'json'],
   json: ['base'],
   'schema-formats': ['base', 'public', 'json'],
   client: ['base', 'wire', 'config', 'coordinator', 'security', 'public', 'json', 'schema-formats'],

@@ -1,42 +1,33 @@
 /** The place of a broker in a cluster that formed at the ZooKeeper stand-in, and the file that remembers it. */
 
 import { resolve } from 'node:path';
+import * as v from 'valibot';
 import { ConfigError } from '../../config/config-key.ts';
 import type { Endpoint } from '../../config/listeners.ts';
 import { atomicWriteFile } from '../../io/atomic-write.ts';
 import { readTextFile } from '../../io/limited-read.ts';
 import { NodeFileSystem } from '../../io/node-file-system.ts';
 import { PEERS_FILE } from '../../quorum/directory-contents.ts';
-import {
-  type Announcement,
-  isSeenVoters,
-  isText,
-  listOf,
-  optional,
-  PEER,
-  type Peer,
-  parsedJson,
-  shaped,
-} from './protocol.ts';
+import { type Announcement, PEER, type Peer, parseMessage, SEEN_VOTERS } from './protocol.ts';
 
 const FORMAT = 1;
 
 export type Member = Pick<Announcement, 'nodeId' | 'clusterId' | 'controller' | 'peers' | 'voters'>;
 
-const isStored = shaped<Omit<Member, 'voters'> & Partial<Member>>({
-  ...PEER,
-  format: (value) => value === FORMAT,
-  clusterId: isText,
-  peers: listOf(shaped(PEER)),
-  voters: optional(isSeenVoters),
+const STORED = v.object({
+  ...PEER.entries,
+  format: v.literal(FORMAT),
+  clusterId: v.string(),
+  peers: v.array(PEER),
+  voters: v.optional(SEEN_VOTERS),
 });
 
 /** Returns null if there is no file. Throws ConfigError. */
 export function readMember(directory: string): Member | null {
   const path = resolve(directory, PEERS_FILE);
   if (!new NodeFileSystem().exists(path)) return null;
-  const stored = parsedJson(readTextFile(path));
-  if (!isStored(stored)) {
+  const stored = parseMessage(Buffer.from(readTextFile(path)), { depthMax: Number.POSITIVE_INFINITY, schema: STORED });
+  if (stored === null) {
     throw new ConfigError(
       `${path} is damaged, or from a newer release. Nothing was changed. Restore it, or give this broker a new data directory, so that it replicates its partitions from the others.`,
     );

@@ -6,9 +6,12 @@
  * previous one. What a client has announced lasts as long as its connection.
  */
 import type { Socket } from 'node:net';
+import * as v from 'valibot';
+import { runToCompletion } from '../../base/steps.ts';
 import { ConfigError } from '../../config/config-key.ts';
-import { type Endpoint, type Listener, parseEndpoint } from '../../config/listeners.ts';
+import { type Endpoint, type Listener, parseEndpoint, SECURITY_PROTOCOLS } from '../../config/listeners.ts';
 import type { RunningBroker, SeenVoters } from '../../membership/placement.ts';
+import { assertJson } from '../../toolkit/json/json-reader.ts';
 
 export const STAND_IN_NAME = "Ottla's stand-in for ZooKeeper";
 export const OPENING_WORD = 'otla';
@@ -82,49 +85,49 @@ export function parseConnectString(text: string): ConnectString {
   return { addresses, chroot: path.replace(/\/+$/, '') };
 }
 
-interface LineRules<Message> {
-  readonly bytesMax: number;
+interface MessageRules<Message> {
   readonly depthMax: number;
-  readonly isValid: (value: unknown) => value is Message;
+  readonly schema: v.GenericSchema<unknown, Message>;
+}
+
+interface LineRules<Message> extends MessageRules<Message> {
+  readonly bytesMax: number;
 }
 
 /** Closes the socket at the first line that is too long, too deeply nested or malformed. */
 export function readLines<Message>(
   socket: Socket,
-  { bytesMax, depthMax, isValid }: LineRules<Message>,
+  rules: LineRules<Message>,
   onMessage: (message: Message) => void,
 ): void {
   // A string that grows by single characters would take many times its length.
-  const line = Buffer.allocUnsafe(bytesMax);
+  const line = Buffer.allocUnsafe(rules.bytesMax);
   let size = 0;
   socket.on('data', (chunk: string) => {
     for (const [index, piece] of chunk.split('\n').entries()) {
       if (socket.destroyed) return;
       if (index > 0) {
-        const text = line.toString('utf8', 0, size);
-        const message = isNestedWithin(text, depthMax) ? parsedJson(text) : undefined;
-        if (!isValid(message)) return void socket.destroy();
+        const message = parseMessage(line.subarray(0, size), rules);
+        if (message === null) return void socket.destroy();
         onMessage(message);
         size = 0;
       }
-      if (size + Buffer.byteLength(piece) > bytesMax) return void socket.destroy();
+      if (size + Buffer.byteLength(piece) > rules.bytesMax) return void socket.destroy();
       size += line.write(piece, size);
     }
   });
 }
 
-/** `JSON.parse` accepts any depth, but `JSON.stringify` then overflows the stack. */
-function isNestedWithin(json: string, depthMax: number): boolean {
-  let depth = 0;
-  let isInString = false;
-  for (let index = 0; index < json.length && depth <= depthMax; index++) {
-    const character = json[index];
-    if (character === '"') isInString = !isInString;
-    else if (isInString) index += character === '\\' ? 1 : 0;
-    else if (character === '[' || character === '{') depth++;
-    else if (character === ']' || character === '}') depth--;
+/** Returns null for invalid JSON, or a value that breaks the rules. Unknown fields are kept. */
+export function parseMessage<Message>(json: Buffer, { depthMax, schema }: MessageRules<Message>): Message | null {
+  try {
+    // `JSON.parse` accepts any depth, but `JSON.stringify` then overflows the stack.
+    runToCompletion(assertJson(json, { depthMax }));
+  } catch {
+    return null;
   }
-  return depth <= depthMax;
+  const value: unknown = JSON.parse(json.toString());
+  return v.is(schema, value) ? (value as Message) : null;
 }
 
 /** The size of a value when it is written again. It can exceed the size that was read, as with the number `1e20`. */
@@ -132,60 +135,38 @@ export function jsonBytes(value: unknown): number {
   return Buffer.byteLength(JSON.stringify(value));
 }
 
-export function parsedJson(text: string): unknown {
-  try {
-    return JSON.parse(text);
-  } catch {
-    return undefined;
-  }
-}
-
-type Check = (value: unknown) => boolean;
-
-export const isText: Check = (value) => typeof value === 'string';
 /** Errors repeat such a text on a terminal. */
-const isLine: Check = (value) => typeof value === 'string' && value !== '' && !/\p{Cc}/u.test(value);
-const isCount: Check = (value) => Number.isInteger(value) && Number(value) >= 0 && Number(value) < 2 ** 31;
-export const optional =
-  (check: Check): Check =>
-  (value) =>
-    value === undefined || check(value);
-export const listOf =
-  (check: Check): Check =>
-  (value) =>
-    Array.isArray(value) && value.every(check);
-export const shaped =
-  <Shape>(fields: Readonly<Record<string, Check>>) =>
-  (value: unknown): value is Shape =>
-    typeof value === 'object' &&
-    value !== null &&
-    Object.entries(fields).every(([name, check]) => check((value as Record<string, unknown>)[name]));
-
-const ENDPOINT = {
-  host: (value: unknown) => typeof value === 'string' && /^[\w.:%-]{1,255}$/.test(value),
-  port: (value: unknown) => isCount(value) && Number(value) <= 65_535,
-};
-export const PEER = { nodeId: isCount, controller: (value: unknown) => value === null || shaped(ENDPOINT)(value) };
-export const isSeenVoters = shaped({ ids: listOf(isCount), offset: Number.isSafeInteger });
-const hasAnnouncementFields = shaped<Announcement>({
-  ...PEER,
-  clusterId: isLine,
-  listeners: listOf(shaped({ ...ENDPOINT, name: isLine, securityProtocol: isLine })),
-  peers: listOf(shaped(PEER)),
-  voters: isSeenVoters,
-  isStarting: optional((value) => typeof value === 'boolean'),
-  aloneBecause: optional(isLine),
+const LINE = v.pipe(v.string(), v.regex(/^\P{Cc}+$/u));
+const COUNT = v.pipe(v.number(), v.integer(), v.minValue(0), v.maxValue(2 ** 31 - 1));
+const ENDPOINT = v.object({
+  host: v.pipe(v.string(), v.regex(/^[\w.:%-]{1,255}$/)),
+  port: v.pipe(COUNT, v.maxValue(65_535)),
 });
-const isAnnouncement: Check = (value) => hasAnnouncementFields(value) && jsonBytes(value) <= REQUEST_BYTES_MAX;
+export const PEER = v.object({ nodeId: COUNT, controller: v.nullable(ENDPOINT) });
+export const SEEN_VOTERS = v.object({ ids: v.array(COUNT), offset: v.pipe(v.number(), v.safeInteger()) });
+const ANNOUNCEMENT = v.pipe(
+  v.unknown(),
+  // This comes first, because the object schema drops unknown fields from what it passes on.
+  v.check((value) => jsonBytes(value) <= REQUEST_BYTES_MAX),
+  v.object({
+    ...PEER.entries,
+    clusterId: LINE,
+    listeners: v.array(v.object({ ...ENDPOINT.entries, name: LINE, securityProtocol: v.picklist(SECURITY_PROTOCOLS) })),
+    peers: v.array(PEER),
+    voters: SEEN_VOTERS,
+    isStarting: v.exactOptional(v.boolean()),
+    aloneBecause: v.optional(LINE),
+  }),
+);
 
 export const REQUEST_LINES: LineRules<Request> = {
   bytesMax: REQUEST_BYTES_MAX,
   depthMax: REQUEST_DEPTH_MAX,
-  isValid: shaped({
-    chroot: isText,
-    attempt: optional(isCount),
-    newId: optional(isCount),
-    broker: optional(isAnnouncement),
+  schema: v.object({
+    chroot: v.string(),
+    attempt: v.exactOptional(COUNT),
+    newId: v.optional(COUNT),
+    broker: v.exactOptional(ANNOUNCEMENT),
   }),
 };
 
@@ -193,12 +174,12 @@ export const REQUEST_LINES: LineRules<Request> = {
 export const VIEW_LINES: LineRules<View> = {
   bytesMax: ALL_REQUESTS_BYTES_MAX + REQUEST_BYTES_MAX,
   depthMax: REQUEST_DEPTH_MAX + 1,
-  isValid: shaped({
-    standInId: isText,
-    ensemble: listOf(shaped(ENDPOINT)),
-    lockedBy: optional(isCount),
-    newBrokers: isCount,
-    awaitedIds: optional((value) => listOf(isCount)(value) && (value as number[]).length <= CLIENTS_MAX),
-    brokers: (value) => Array.isArray(value) && value.length <= CLIENTS_MAX && value.every(isAnnouncement),
+  schema: v.object({
+    standInId: v.string(),
+    ensemble: v.array(ENDPOINT),
+    lockedBy: v.optional(COUNT),
+    newBrokers: COUNT,
+    awaitedIds: v.optional(v.pipe(v.array(COUNT), v.maxLength(CLIENTS_MAX))),
+    brokers: v.pipe(v.array(ANNOUNCEMENT), v.maxLength(CLIENTS_MAX)),
   }),
 };

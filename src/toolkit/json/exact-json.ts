@@ -1,6 +1,8 @@
 /**
  * A JSON tree that keeps the digits of numbers and the order of names. JSON.parse rounds large numbers and reorders
  * numeric names. The functions here do not pause, so their callers limit the length of the text.
+ *
+ * docs/internals/dependencies.md says why the parser is built neither on JsonReader nor on a library.
  */
 import { invisibleCharacter } from '../../base/phrases.ts';
 import { JsonLimitError, JsonSyntaxError } from './json-reader.ts';
@@ -25,7 +27,7 @@ export interface ExactJsonOptions {
 
 const NUMBER = /-?(?:0|[1-9]\d*)(?:\.\d+)?(?:[eE][+-]?\d+)?/y;
 const ESCAPE = /\\(?:["\\/bfnrt]|u[0-9a-fA-F]{4})/y;
-const WORDS = { true: true, false: false, null: null } as const;
+const WORDS = Object.entries({ true: true, false: false, null: null });
 
 /** Throws a JsonSyntaxError or a JsonLimitError. If a name is repeated, the last value takes the first one's place. */
 export function parseExactJson(text: string, options: ExactJsonOptions): Json {
@@ -110,7 +112,7 @@ class Parser {
   #scalar(): Json {
     const digits = this.#match(NUMBER);
     if (digits !== null) return new JsonNumber(digits);
-    for (const [word, value] of Object.entries(WORDS)) {
+    for (const [word, value] of WORDS) {
       if (!this.#text.startsWith(word, this.#position)) continue;
       this.#position += word.length;
       return value;
@@ -119,10 +121,11 @@ class Parser {
   }
 
   #match(pattern: RegExp): string | null {
-    pattern.lastIndex = this.#position;
-    const found = pattern.exec(this.#text)?.[0] ?? null;
-    this.#position += found?.length ?? 0;
-    return found;
+    const start = this.#position;
+    pattern.lastIndex = start;
+    if (!pattern.test(this.#text)) return null;
+    this.#position = pattern.lastIndex;
+    return this.#text.slice(start, this.#position);
   }
 
   /** Skips whitespace and comments, and returns the next character without consuming it. */

@@ -2,7 +2,7 @@
  * Validates JSON in steps, and returns the source of the parts that the caller asks for. JSON.parse cannot be paused or
  * limited, builds an object for every part, rounds large integers and reorders numeric names.
  */
-import type { Steps } from '../../base/steps.ts';
+import { runToCompletion, type Steps } from '../../base/steps.ts';
 import { BACKSLASH, BYTES_PER_STEP, isWhitespace, QUOTE } from './json-literals.ts';
 
 export const OPEN_ARRAY = 0x5b;
@@ -13,6 +13,7 @@ const COMMA = 0x2c;
 const COLON = 0x3a;
 const END = -1;
 const WORDS = ['true', 'false', 'null'];
+const UTF8 = new TextDecoder('utf-8', { ignoreBOM: true });
 
 /** The text is not JSON. The message is a phrase such as `unexpected "]" at byte 12`. */
 export class JsonSyntaxError extends Error {
@@ -36,8 +37,9 @@ export interface JsonLimits {
   readonly valuesMax?: number;
 }
 
-export class JsonReader {
-  readonly #bytes: Buffer;
+/** The console runs it too, so it uses no method of Buffer. */
+export class JsonReader<Bytes extends Uint8Array = Buffer> {
+  readonly #bytes: Bytes;
   readonly #depthMax: number;
   readonly #valuesMax: number;
   #position = 0;
@@ -45,7 +47,7 @@ export class JsonReader {
   #values = 0;
 
   /** The bytes must be valid UTF-8. */
-  constructor(bytes: Buffer, { depthMax, valuesMax = Number.POSITIVE_INFINITY }: JsonLimits) {
+  constructor(bytes: Bytes, { depthMax, valuesMax = Number.POSITIVE_INFINITY }: JsonLimits) {
     this.#bytes = bytes;
     this.#depthMax = depthMax;
     this.#valuesMax = valuesMax;
@@ -74,17 +76,17 @@ export class JsonReader {
   }
 
   /** Consumes the name of a member and its colon, and returns the source of the name. */
-  *name(): Steps<Buffer> {
+  *name(): Steps<Bytes> {
     if (this.peek() !== QUOTE) throw this.#unexpected();
     const start = this.#position++;
     while (!this.#skipString()) yield;
-    const literal = this.#bytes.subarray(start, this.#position);
+    const literal = this.#bytes.subarray(start, this.#position) as Bytes;
     this.#expect(COLON);
     return literal;
   }
 
   /** Consumes a value, and returns its source, which shares its memory with the text. */
-  *value(): Steps<Buffer> {
+  *value(): Steps<Bytes> {
     this.peek();
     const start = this.#position;
     const open: number[] = [];
@@ -108,7 +110,7 @@ export class JsonReader {
       else this.#skipWord();
       while (open.length > 0 && !this.hasNext(open.at(-1)!)) open.pop();
     } while (open.length > 0);
-    return this.#bytes.subarray(start, this.#position);
+    return this.#bytes.subarray(start, this.#position) as Bytes;
   }
 
   assertEnd(): void {
@@ -193,7 +195,7 @@ export class JsonReader {
 
   #unexpected(): JsonSyntaxError {
     const position = this.#position;
-    const [character] = this.#bytes.toString('utf8', position, position + 4);
+    const [character] = UTF8.decode(this.#bytes.subarray(position, position + 4));
     if (character === undefined) return new JsonSyntaxError('unexpected end');
     return new JsonSyntaxError(`unexpected ${JSON.stringify(character)}`, position);
   }
@@ -204,6 +206,18 @@ export function* assertJson(bytes: Buffer, limits: JsonLimits): Steps<void> {
   const reader = new JsonReader(bytes, limits);
   yield* reader.value();
   reader.assertEnd();
+}
+
+/** Returns the source of each element of a valid array. For an object, it returns names and values alternately. */
+export function partsOf(source: string): string[] {
+  const reader = new JsonReader(new TextEncoder().encode(source), { depthMax: Number.POSITIVE_INFINITY });
+  const opening = reader.peek();
+  const parts: string[] = [];
+  for (let hasItem = reader.enter(opening); hasItem; hasItem = reader.hasNext(opening)) {
+    if (opening === OPEN_OBJECT) parts.push(UTF8.decode(runToCompletion(reader.name())));
+    parts.push(UTF8.decode(runToCompletion(reader.value())));
+  }
+  return parts;
 }
 
 function isDigit(byte: number): boolean {

@@ -1,27 +1,22 @@
 /** Parses decoded JSON text into JavaScript values, in which an integer beyond 2^53 is a bigint. */
+import { type Json, JsonNumber, parseExactJson } from '../json/exact-json.ts';
 
-/** Converting digits takes more than linear time, and no format has longer integers. */
-const DIGITS_MAX = 1000;
+/** Converting digits takes more than linear time, and no format has integers with more than 1,000. */
+const INTEGER = /^-?\d{1,1000}$/;
 
 export function parseDecodedJson(text: string): unknown {
   const rounded: unknown = JSON.parse(text);
-  return /(?<![\d.])\d{16}/.test(text) ? withBigInts(rounded, JSON.parse(withLargeIntegersQuoted(text))) : rounded;
+  if (!/(?<![\d.])\d{16}/.test(text)) return rounded;
+  return withBigInts(rounded, parseExactJson(text, { depthMax: Number.POSITIVE_INFINITY }));
 }
 
-function withLargeIntegersQuoted(text: string): string {
-  let isInString = false;
-  return text.replace(/\\.|"|-?\d[\d.eE+-]*/g, (token) => {
-    if (token === '"') isInString = !isInString;
-    const isLarge = !isInString && /^-?\d{16,}$/.test(token) && !Number.isSafeInteger(Number(token));
-    return isLarge && token.length <= DIGITS_MAX ? `"${token}"` : token;
-  });
-}
-
-/** The two values have the same shape, except that `quoted` has a string for each large integer. */
-function withBigInts(rounded: unknown, quoted: unknown): unknown {
-  if (typeof rounded === 'number') return typeof quoted === 'string' ? BigInt(quoted) : rounded;
-  if (typeof rounded !== 'object' || rounded === null) return rounded;
-  const [items, others] = [rounded, quoted] as Record<string, unknown>[];
-  for (const name of Object.keys(rounded)) items![name] = withBigInts(items![name], others![name]);
+/** The two values have the same shape. */
+function withBigInts(rounded: unknown, exact: Json): unknown {
+  if (exact instanceof JsonNumber) {
+    return Number.isSafeInteger(rounded) || !INTEGER.test(exact.text) ? rounded : BigInt(exact.text);
+  }
+  if (typeof exact !== 'object' || exact === null) return rounded;
+  const items = rounded as Record<string, unknown>;
+  for (const [name, item] of exact.entries()) items[name] = withBigInts(items[name], item);
   return rounded;
 }

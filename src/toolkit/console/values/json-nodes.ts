@@ -2,7 +2,7 @@
  * A JSON document as a tree of source text, so that numbers keep their digits and objects keep their order and their
  * duplicate names. A container is split only when it is opened.
  */
-import { partsOf } from '../../client/records/json-source.ts';
+import { partsOf } from '../../json/json-reader.ts';
 
 const CHILDREN_PER_STEP = 100;
 const INITIAL_ROWS_MAX = 150;
