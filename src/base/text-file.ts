@@ -4,10 +4,12 @@
  */
 import { getBOMEncoding } from '@exodus/bytes/encoding-lite.js';
 
-/** UTF-32 and UTF-16 without a mark can pass for another encoding, but then have NULs. DOS ended files with Ctrl-Z. */
-// biome-ignore lint/suspicious/noControlCharactersInRegex: These are the characters to find.
-export const NOT_TEXT = /[\0\x1a]/;
 export const NOT_TEXT_PROBLEM = 'has a NUL or Ctrl-Z character';
+
+/** UTF-32 and UTF-16 without a mark can pass for another encoding, but then have NULs. DOS ended files with Ctrl-Z. */
+export function hasNulOrCtrlZ(text: string): boolean {
+  return text.includes('\0') || text.includes('\x1a');
+}
 
 /** `head` is the start of the text. */
 export function encodingOf(head: Buffer): 'utf-8' | 'utf-16le' | 'utf-16be' {
@@ -35,7 +37,7 @@ export function strictDecoder(
     } catch {
       throw errorOf(`is not valid ${decoder.encoding.toUpperCase()}`);
     }
-    if (NOT_TEXT.test(text)) throw errorOf(NOT_TEXT_PROBLEM);
+    if (hasNulOrCtrlZ(text)) throw errorOf(NOT_TEXT_PROBLEM);
     return text;
   };
 }
@@ -56,7 +58,7 @@ export function decodeText(bytes: Buffer): string {
 
 function badLine(bytes: Buffer): number {
   for (const [number, line] of numberedLines(decodeText(bytes))) {
-    if (line.includes('\ufffd') || NOT_TEXT.test(line)) return number;
+    if (line.includes('\ufffd') || hasNulOrCtrlZ(line)) return number;
   }
   return 1;
 }

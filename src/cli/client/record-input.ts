@@ -1,7 +1,7 @@
 /** Turns one argument or line of `ottla produce` into a record. */
 import { isUtf8 } from 'node:buffer';
 import { quoted } from '../../base/phrases.ts';
-import { NOT_TEXT, NOT_TEXT_PROBLEM } from '../../base/text-file.ts';
+import { hasNulOrCtrlZ, NOT_TEXT_PROBLEM } from '../../base/text-file.ts';
 import type { EncodedRecord } from '../../toolkit/client/records/encoded-record.ts';
 import { newRecordFromJson } from '../../toolkit/client/records/record-json.ts';
 import { TestkitError } from '../../toolkit/public/errors.ts';
@@ -96,7 +96,7 @@ function jsonRecord(piece: Buffer, name: string, flags: InputFlags): EncodedReco
   const text = piece.toString().trim();
   if (text === '') return null;
   if (text === '{') throw invalid(name, 'a record must be on one line. "jq -c ." converts such input.');
-  if (NOT_TEXT.test(text)) throw invalid(name, `this ${NOT_TEXT_PROBLEM}. Save it as UTF-8.`);
+  if (hasNulOrCtrlZ(text)) throw invalid(name, `this ${NOT_TEXT_PROBLEM}. Save it as UTF-8.`);
   const isText = isUtf8(piece);
   // kcat prints binary data as it is, although that is not valid JSON.
   if (!isText && !/^\{"topic":"[^"]*","partition":\d+,"offset":\d+,"(tstype|broker)":/.test(text))

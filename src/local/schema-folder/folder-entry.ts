@@ -107,7 +107,8 @@ function isBrokenSchema(path: string): boolean {
     // Nothing shows that an unreadable file can be left out.
     return true;
   }
-  const text = decodeText(bytes).trim();
+  // A schema that was refused for its NUL characters must be reported, and not skipped.
+  const text = decodeText(bytes).replaceAll('\0', '').trim();
   // The header of an Avro data file contains its schema.
   if (text.startsWith('Obj\x01')) return false;
   const root = jsonOf(text);

@@ -165,6 +165,11 @@ it.each([
   expect(await subjectsOf(await start({ schemaDir: join(root, 'top'), schemaExcludes: [glob] }))).toBe(subjects);
 });
 
+it('refuses a JSON schema in UTF-16 without a byte order mark, instead of skipping it', async () => {
+  const schemaDir = folderOf({ 'a.avsc': '"int"', 'b.json': Buffer.from('{"type":"object"}', 'utf16le').toString() });
+  await expect(start({ schemaDir })).rejects.toThrow(/b\.json.*Save it as UTF-8/);
+});
+
 it('registers only the used files of a folder for imports', async () => {
   const schemaDir = folderOf({
     'a.proto': proto('message A { Status s = 1; }', 'google/rpc/status.proto'),
