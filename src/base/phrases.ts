@@ -40,3 +40,14 @@ export function invisibleCharacter(character: string): string | null {
 export function firstSentence(text: string): string {
   return text.split(/\.(?: (?=[A-Z])|$)/, 1)[0]!;
 }
+
+/** Breaks text into lines. A word that is longer than a line stays whole, so that a name or a setting can be copied. */
+export function wrapped(prose: string, columns: number): string[] {
+  const lines: string[] = [];
+  for (const word of prose === '' ? [] : prose.split(' ')) {
+    const last = lines.at(-1);
+    if (last !== undefined && last.length + 1 + word.length <= columns) lines[lines.length - 1] = `${last} ${word}`;
+    else lines.push(word);
+  }
+  return lines;
+}

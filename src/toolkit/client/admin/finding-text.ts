@@ -1,5 +1,5 @@
 /** Puts the parts of a finding together, for every front end that shows one. */
-import { counted } from '../../../base/phrases.ts';
+import { counted, wrapped } from '../../../base/phrases.ts';
 import { commandLine, ottlaClient, render, type Wording, wording } from '../../../base/suggestion.ts';
 import type { Finding } from '../../public/explain.ts';
 
@@ -59,15 +59,4 @@ function limited(findings: readonly Finding[]): { shown: readonly Finding[]; omi
   if (findings.length <= LINES_MAX) return { shown: findings, omission: [] };
   const shown = findings.slice(0, LINES_MAX - 1);
   return { shown, omission: [`This leaves out ${counted(findings.length - shown.length, 'finding')}.`] };
-}
-
-/** A word that is longer than a line stays whole, so that a name or a setting can be copied. */
-function wrapped(prose: string, columns: number): string[] {
-  const lines: string[] = [];
-  for (const word of prose === '' ? [] : prose.split(' ')) {
-    const last = lines.at(-1);
-    if (last !== undefined && last.length + 1 + word.length <= columns) lines[lines.length - 1] = `${last} ${word}`;
-    else lines.push(word);
-  }
-  return lines;
 }
