@@ -6,9 +6,9 @@ import { readFailure } from '../config/sources/read-failure.ts';
 import { readLimited } from '../io/limited-read.ts';
 import { checked } from '../toolkit/client/checked-input.ts';
 import { aclRuleValidator } from '../toolkit/control-api/security/acl-fields.ts';
-import { type Expansion, expandRules, invalid } from '../toolkit/control-api/security/acl-rules.ts';
+import { type Expansion, expandRules } from '../toolkit/control-api/security/acl-rules.ts';
 import { JsonLimitError, JsonReader, JsonSyntaxError, OPEN_ARRAY, OPEN_OBJECT } from '../toolkit/json/json-reader.ts';
-import { TestkitError } from '../toolkit/public/errors.ts';
+import { invalid, TestkitError } from '../toolkit/public/errors.ts';
 import type { Acl, AclRule } from '../toolkit/public/security.ts';
 
 /** This holds the most ACLs that one call takes, indented and in UTF-16. */

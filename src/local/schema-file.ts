@@ -6,7 +6,7 @@ import { decodeTextFile } from '../base/text-file.ts';
 import { isTooLarge, readLimited } from '../io/limited-read.ts';
 import { type Json, parseExactJson } from '../toolkit/json/exact-json.ts';
 import { JsonLimitError, JsonSyntaxError } from '../toolkit/json/json-reader.ts';
-import { TestkitError } from '../toolkit/public/errors.ts';
+import { invalid, type TestkitError } from '../toolkit/public/errors.ts';
 import type { SchemaType } from '../toolkit/public/schemas.ts';
 import { SCHEMA_LENGTH_MAX } from '../toolkit/schema-formats/parsed-schema.ts';
 
@@ -99,8 +99,4 @@ function parseJson(path: string, text: string): Json {
 
 function tooLong(path: string): TestkitError {
   return invalid(`${path} is longer than ${SCHEMA_LENGTH_MAX} characters, which is the limit. Split the schema.`);
-}
-
-function invalid(message: string): TestkitError {
-  return new TestkitError('OTTLA_INVALID_ARGUMENT', message);
 }

@@ -1,10 +1,11 @@
 /** The records from which the check makes its input. */
+
 import { errorMessage } from '../../base/error-text.ts';
 import { quoted } from '../../base/phrases.ts';
 import type { Sample } from '../../toolkit/check/topic-feeder.ts';
-import { invalid } from '../../toolkit/client/delivery/comparison.ts';
 import type { EncodedRecord } from '../../toolkit/client/records/encoded-record.ts';
 import { type Json, JsonNumber, parseExactJson, printExactJson } from '../../toolkit/json/exact-json.ts';
+import { invalid } from '../../toolkit/public/errors.ts';
 import type { ProduceOptions } from '../../toolkit/public/schemas.ts';
 import { fromFormat } from '../client/binary-input.ts';
 import { asUtf8 } from '../client/input-encoding.ts';

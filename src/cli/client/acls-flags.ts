@@ -1,4 +1,5 @@
 /** The flags of `ottla acls`, and the rules that they stand for. */
+
 import { type Command, InvalidArgumentError } from 'commander';
 import {
   CLUSTER_RESOURCE_NAME,
@@ -7,7 +8,8 @@ import {
   type Operation,
 } from '../../security/authorization/acl-types.ts';
 import { suggestion } from '../../toolkit/client/checked-input.ts';
-import { invalid, type Resource, shortcutOperations } from '../../toolkit/control-api/security/acl-rules.ts';
+import { type Resource, shortcutOperations } from '../../toolkit/control-api/security/acl-rules.ts';
+import { invalid } from '../../toolkit/public/errors.ts';
 import type { Acl, AclRule } from '../../toolkit/public/security.ts';
 
 export interface AclFlags {

@@ -7,7 +7,8 @@ import { ottlaClient, wording } from '../../base/suggestion.ts';
 import { ACL_FILE_BYTES_MAX, parseAclFile, readAclFile } from '../../local/acl-file.ts';
 import { testkitError } from '../../toolkit/client/request-errors.ts';
 import { likelyMistake } from '../../toolkit/control-api/security/acl-mistakes.ts';
-import { type Expansion, expandRules, invalid } from '../../toolkit/control-api/security/acl-rules.ts';
+import { type Expansion, expandRules } from '../../toolkit/control-api/security/acl-rules.ts';
+import { invalid } from '../../toolkit/public/errors.ts';
 import type { Acl } from '../../toolkit/public/security.ts';
 import {
   type AclFlags,

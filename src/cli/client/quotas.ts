@@ -1,9 +1,10 @@
 /** `ottla quotas` */
+
 import { type Command, InvalidArgumentError } from 'commander';
 import { quoted } from '../../base/phrases.ts';
 import { ipConfigs, userAndClientQuotaConfigs } from '../../config/definitions/quota-configs.ts';
-import { invalid } from '../../toolkit/control-api/security/acl-rules.ts';
 import { DEFAULT_ENTITY } from '../../toolkit/control-api/security/quotas.ts';
+import { invalid } from '../../toolkit/public/errors.ts';
 import type { QuotaChanges, QuotaEntity } from '../../toolkit/public/security.ts';
 import { addExamples, defaultSubcommand, type Select } from './client-command.ts';
 import type { Context } from './context.ts';

@@ -1,9 +1,8 @@
 /** Reads a new password from a terminal without showing it, or from a pipe. */
 import { quoted } from '../../base/phrases.ts';
 import { decodeText } from '../../base/text-file.ts';
-import { invalid } from '../../toolkit/control-api/security/acl-rules.ts';
 import { PASSWORD_BYTES_MAX } from '../../toolkit/control-api/security/users.ts';
-import { TestkitError } from '../../toolkit/public/errors.ts';
+import { invalid, TestkitError } from '../../toolkit/public/errors.ts';
 import type { Context } from './context.ts';
 import { readInput } from './read-input.ts';
 

@@ -2,8 +2,7 @@
 import type { Command } from 'commander';
 import { quoted } from '../../base/phrases.ts';
 import { scramMechanisms } from '../../metadata/scram-credential.ts';
-import { invalid } from '../../toolkit/control-api/security/acl-rules.ts';
-import { TestkitError } from '../../toolkit/public/errors.ts';
+import { invalid, TestkitError } from '../../toolkit/public/errors.ts';
 import type { ScramMechanism } from '../../toolkit/public/security.ts';
 import { addExamples, defaultSubcommand, type Select } from './client-command.ts';
 import { addYesFlag, type ConfirmationFlags, confirm } from './confirmation.ts';

@@ -5,7 +5,7 @@ import { counted, quoted } from '../../base/phrases.ts';
 import { decodeTextFile, numberedLines } from '../../base/text-file.ts';
 import { IDS_MAX } from '../../toolkit/control-api/delivery/operations.ts';
 import type { DeliveryCheck, DeliveryGuarantee, DeliveryReport } from '../../toolkit/public/delivery.ts';
-import { TestkitError } from '../../toolkit/public/errors.ts';
+import { invalid, TestkitError } from '../../toolkit/public/errors.ts';
 import { addExamples, addRegistryFlag, type Select } from './client-command.ts';
 import type { Context } from './context.ts';
 import { NegativeResultError } from './exit-codes.ts';
@@ -152,8 +152,4 @@ function totalsOf(outcome: Outcome): string {
 function asViolation(error: unknown): TestkitError {
   if (error instanceof TestkitError && error.code === 'OTTLA_DELIVERY_VIOLATED') return error;
   throw error;
-}
-
-function invalid(message: string): TestkitError {
-  return new TestkitError('OTTLA_INVALID_ARGUMENT', message);
 }

@@ -1,8 +1,9 @@
 /** Explains why the input of the run without faults does not arrive. */
+
 import { counted, quoted } from '../../base/phrases.ts';
 import { listed, partitionName } from '../client/admin/phrases.ts';
-import { invalid } from '../client/delivery/comparison.ts';
 import { shownId } from '../client/delivery/record-ids.ts';
+import { invalid } from '../public/errors.ts';
 import { divertedText, findDiverted, numbersIn } from './diverted-records.ts';
 import { isForFailures } from './outputs.ts';
 import { hasArrived } from './progress.ts';

@@ -1,5 +1,5 @@
 /** The settings with which the common Node.js clients reach an embedded broker. */
-import { TestkitError } from './errors.ts';
+import { invalid } from './errors.ts';
 import { optional } from './optional.ts';
 import type { ScramMechanism, UserOptions } from './security.ts';
 
@@ -97,8 +97,4 @@ export function forRdkafka({ bootstrapServers, caCertificate: ca }: Address, log
       'sasl.password': login.password,
     }),
   };
-}
-
-function invalid(message: string): TestkitError {
-  return new TestkitError('OTTLA_INVALID_ARGUMENT', message);
 }

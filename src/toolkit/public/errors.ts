@@ -13,3 +13,8 @@ export class TestkitError extends OttlaError {
     this.kafkaError = options.kafkaError ?? null;
   }
 }
+
+/** Returns the error for a bad argument or input. */
+export function invalid(message: string): TestkitError {
+  return new TestkitError('OTTLA_INVALID_ARGUMENT', message);
+}

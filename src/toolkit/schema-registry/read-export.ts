@@ -1,6 +1,6 @@
 /** Checks the JSON that `ottla schemas export` writes. The schemas are not parsed, because a registry accepted them. */
 import { quoted } from '../../base/phrases.ts';
-import { TestkitError } from '../public/errors.ts';
+import { invalid } from '../public/errors.ts';
 import { conflictOf } from './import-subjects.ts';
 import { NoMd5Error, RegistryError } from './registry-error.ts';
 import { RegistryState } from './registry-state.ts';
@@ -92,8 +92,4 @@ function versionOf(fields: Fields): SchemaVersion {
     textRevision: resemblesFormerText(content) ? 2 : undefined,
     content,
   };
-}
-
-function invalid(message: string): TestkitError {
-  return new TestkitError('OTTLA_INVALID_ARGUMENT', message);
 }

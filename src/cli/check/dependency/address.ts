@@ -1,5 +1,5 @@
 /** Turns the value of `--dependency` into a server and variables. No error quotes the address, which may hold a password. */
-import { invalid } from '../../../toolkit/client/delivery/comparison.ts';
+import { invalid } from '../../../toolkit/public/errors.ts';
 import { isHostName, isPort, NO_SERVER, type Server, serverOf } from './address-server.ts';
 import { looseReadingsOf, type Reading, readingsOf } from './address-syntax.ts';
 import { misdirectionOf, socketMisdirectionOf } from './misdirection.ts';

@@ -1,11 +1,13 @@
 /** Combines the console consumer's flags and client properties into what it reads. */
+
 import { ExpressionError } from '../../../base/re2.ts';
 import { resetDurationMs } from '../../../config/reset-duration.ts';
 import { compileJavaPattern } from '../../../security/java-patterns.ts';
 import type { GroupProtocol } from '../../../toolkit/client/consumer/group-consumer.ts';
+import { invalid } from '../../../toolkit/public/errors.ts';
 import type { Connection } from '../tool-connection.ts';
 import { parseInteger, type ToolOptions } from '../tool-options.ts';
-import { choiceOf, invalid, type Properties, refuseProperties } from './properties.ts';
+import { choiceOf, type Properties, refuseProperties } from './properties.ts';
 import type { SubscriptionOptions } from './subscription.ts';
 
 const ASSIGNORS_BY_CLASS = new Map([

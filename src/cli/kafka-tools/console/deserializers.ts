@@ -1,6 +1,8 @@
 /** Shows data as Java prints the result of one of Kafka's built-in deserializers. */
+
 import { JsonNumber } from '../../../toolkit/json/exact-json.ts';
-import { invalid, type Properties } from './properties.ts';
+import { invalid } from '../../../toolkit/public/errors.ts';
+import type { Properties } from './properties.ts';
 
 type Deserializer = (data: Buffer) => string;
 

@@ -1,9 +1,11 @@
 /** Turns lines of the form `[headers TAB][key TAB]value` into records. */
+
 import { javaSplit } from '../../../base/java-split.ts';
 import { quoted } from '../../../base/phrases.ts';
 import type { EncodedRecord } from '../../../toolkit/client/records/encoded-record.ts';
+import { invalid } from '../../../toolkit/public/errors.ts';
 import { splitInput } from '../../client/split-input.ts';
-import { invalid, isOn, type Properties } from './properties.ts';
+import { isOn, type Properties } from './properties.ts';
 
 const SEPARATORS = {
   'key.separator': '\t',

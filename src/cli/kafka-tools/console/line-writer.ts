@@ -4,11 +4,11 @@ import { recordInput } from '../../../toolkit/client/records/batch-plan.ts';
 import type { EncodedRecord } from '../../../toolkit/client/records/encoded-record.ts';
 import { Producer } from '../../../toolkit/client/records/producer.ts';
 import { targetTopics } from '../../../toolkit/client/records/target-topics.ts';
-import { TestkitError } from '../../../toolkit/public/errors.ts';
+import { invalid, TestkitError } from '../../../toolkit/public/errors.ts';
 import { compressionTypes, RECORD_BATCH_OVERHEAD } from '../../../wire/records/record-batch.ts';
 import { buildBatch } from '../../../wire/records/records.ts';
 import type { Connection } from '../tool-connection.ts';
-import { choiceOf, countOf, invalid, refuseProperties } from './properties.ts';
+import { choiceOf, countOf, refuseProperties } from './properties.ts';
 
 export interface Line {
   readonly number: number;

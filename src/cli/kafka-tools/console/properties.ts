@@ -1,13 +1,9 @@
 /** The named properties of a console tool's client, line reader or formatter. */
 import { quoted } from '../../../base/phrases.ts';
 import { suggestion } from '../../../toolkit/client/checked-input.ts';
-import { TestkitError } from '../../../toolkit/public/errors.ts';
+import { invalid } from '../../../toolkit/public/errors.ts';
 
 export type Properties = ReadonlyMap<string, string>;
-
-export function invalid(message: string): TestkitError {
-  return new TestkitError('OTTLA_INVALID_ARGUMENT', message);
-}
 
 /** The line reader and the formatter treat every value but "true" as false. */
 export function isOn(properties: Properties, name: string, byDefault = false): boolean {

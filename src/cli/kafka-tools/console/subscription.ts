@@ -11,12 +11,11 @@ import type { Delivery } from '../../../toolkit/client/consumer/record-source.ts
 import { type ReadLimits, type TopicStart, TopicsReader } from '../../../toolkit/client/consumer/topics-reader.ts';
 import type { Isolation } from '../../../toolkit/client/records/partition-requests.ts';
 import { assertSuccess } from '../../../toolkit/client/request-errors.ts';
-import { TestkitError } from '../../../toolkit/public/errors.ts';
+import { invalid, TestkitError } from '../../../toolkit/public/errors.ts';
 import { errorName } from '../../../wire/errors.ts';
 import { connect } from '../../client/consume-source.ts';
 import type { Output } from '../../client/output.ts';
 import type { Connection } from '../tool-connection.ts';
-import { invalid } from './properties.ts';
 
 export interface SubscriptionOptions extends Required<Pick<GroupOptions, 'group' | 'protocol'>> {
   readonly topics: string | ((name: string) => boolean);

@@ -1,4 +1,5 @@
 /** Finds the schema that the properties of Confluent's line readers give, and its id in the registry. */
+
 import * as v from 'valibot';
 import { quoted } from '../../../base/phrases.ts';
 import { RegistryApi, type RegistrySession } from '../../../toolkit/client/schemas/registry-api.ts';
@@ -10,9 +11,10 @@ import {
 } from '../../../toolkit/client/schemas/registry-entries.ts';
 import type { RecordField } from '../../../toolkit/client/schemas/schema-ids.ts';
 import { findSchema, registerSchema } from '../../../toolkit/client/schemas/subject-changes.ts';
+import { invalid } from '../../../toolkit/public/errors.ts';
 import type { SchemaReference, SchemaType } from '../../../toolkit/public/schemas.ts';
 import { SCHEMA_LENGTH_MAX } from '../../../toolkit/schema-formats/parsed-schema.ts';
-import { choiceOf, countOf, invalid, isOn, type Properties } from '../console/properties.ts';
+import { choiceOf, countOf, isOn, type Properties } from '../console/properties.ts';
 import { readInputText } from '../input-file.ts';
 import { FORMATS } from './registry.ts';
 

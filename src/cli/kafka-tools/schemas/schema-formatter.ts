@@ -7,11 +7,12 @@ import { type StoredSchema, schemaByGuid, schemaById } from '../../../toolkit/cl
 import { type FramedPayload, framedPayload, type RecordField } from '../../../toolkit/client/schemas/schema-ids.ts';
 import { SchemaLoader } from '../../../toolkit/client/schemas/schema-loader.ts';
 import { type Json, parseExactJson, printExactJson } from '../../../toolkit/json/exact-json.ts';
+import { invalid } from '../../../toolkit/public/errors.ts';
 import type { SchemaType } from '../../../toolkit/public/schemas.ts';
 import { DEPTH_MAX, SchemaError, ValueError } from '../../../toolkit/schema-formats/parsed-schema.ts';
 import { deserializerOf } from '../console/deserializers.ts';
 import { defaultFormatter } from '../console/formatter.ts';
-import { invalid, isOn, type Properties } from '../console/properties.ts';
+import { isOn, type Properties } from '../console/properties.ts';
 import { avroJson, rootType, withoutLogicalTypes } from './avro-json.ts';
 import { loadMessageTypes, protobufJson } from './protobuf-json.ts';
 import { FORMATS, REGISTRY_PROPERTIES, refuseSerializerProperties } from './registry.ts';

@@ -1,4 +1,5 @@
 /** Encodes the keys and values of lines as Confluent's line readers for Avro, Protobuf and JSON Schema do. */
+
 import type { EncodedRecord } from '../../../toolkit/client/records/encoded-record.ts';
 import { problemOf } from '../../../toolkit/client/schemas/record-decoder.ts';
 import { RegistryApi } from '../../../toolkit/client/schemas/registry-api.ts';
@@ -7,6 +8,7 @@ import { idPrefix } from '../../../toolkit/client/schemas/schema-ids.ts';
 import { SchemaLoader } from '../../../toolkit/client/schemas/schema-loader.ts';
 import { parseExactJson, printExactJson } from '../../../toolkit/json/exact-json.ts';
 import { JsonLimitError, JsonSyntaxError } from '../../../toolkit/json/json-reader.ts';
+import { invalid } from '../../../toolkit/public/errors.ts';
 import { branchName } from '../../../toolkit/schema-formats/avro/avro-types.ts';
 import {
   DEPTH_MAX,
@@ -16,7 +18,7 @@ import {
   ValueError,
 } from '../../../toolkit/schema-formats/parsed-schema.ts';
 import { READER_PROPERTIES } from '../console/line-reader.ts';
-import { choiceOf, invalid, isOn, type Properties } from '../console/properties.ts';
+import { choiceOf, isOn, type Properties } from '../console/properties.ts';
 import { parseInteger } from '../tool-options.ts';
 import { rootType, withoutLogicalTypes } from './avro-json.ts';
 import { REGISTRY_PROPERTIES, refuseSerializerProperties } from './registry.ts';

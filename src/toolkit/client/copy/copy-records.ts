@@ -5,7 +5,7 @@
 
 import { counted, quoted } from '../../../base/phrases.ts';
 import type { CopyStep } from '../../public/copy.ts';
-import { TestkitError } from '../../public/errors.ts';
+import { invalid, TestkitError } from '../../public/errors.ts';
 import type { Input } from '../../public/operations.ts';
 import type { RecordData } from '../../public/records.ts';
 import { listed } from '../admin/phrases.ts';
@@ -65,7 +65,6 @@ export async function copyRecords(session: ClientSession, query: Query): Promise
 function assertValid({ topic, to, startOffset = 0, endOffset, since = 0, until }: Query): void {
   assertTopicName(topic);
   assertTopicName(to);
-  const invalid = (message: string) => new TestkitError('OTTLA_INVALID_ARGUMENT', message);
   if (to === topic) throw invalid(`Topic ${quoted(topic)} cannot be copied to itself. Name another topic.`);
   if (endOffset !== undefined && endOffset < startOffset) {
     throw invalid(`The range ends at offset ${endOffset}, before its start at ${startOffset}. Swap the two.`);

@@ -3,7 +3,7 @@ import { counted } from '../../../base/phrases.ts';
 import { runTimeSliced, type SliceBudget, type Steps } from '../../../base/steps.ts';
 import { timeSlices } from '../../../base/time-slices.ts';
 import type { DeliveryCheck } from '../../public/delivery.ts';
-import { TestkitError } from '../../public/errors.ts';
+import { invalid } from '../../public/errors.ts';
 import type { RecordData } from '../../public/records.ts';
 import type { ClientSession } from '../client-session.ts';
 import { Failure } from '../filter/expression.ts';
@@ -126,8 +126,4 @@ export class Comparison {
     this.counts.unmatched++;
     this.#firstUnmatched ??= `The one at ${placeName(place)} has ${id instanceof Failure ? `no ID: ${id.reason}` : `the ID ${shownId(id)}`}.`;
   }
-}
-
-export function invalid(message: string): TestkitError {
-  return new TestkitError('OTTLA_INVALID_ARGUMENT', message);
 }

@@ -2,13 +2,13 @@
 import { counted, quoted } from '../../../base/phrases.ts';
 import { printable } from '../../../base/printable.ts';
 import type { DeliveryCheck, DeliveryReport } from '../../public/delivery.ts';
-import { TestkitError } from '../../public/errors.ts';
+import { invalid, TestkitError } from '../../public/errors.ts';
 import { listed } from '../admin/phrases.ts';
 import type { ClientSession } from '../client-session.ts';
 import { requestError } from '../request-errors.ts';
 import { assertTopicName } from '../topic-names.ts';
 import { caseLines } from './case-choice.ts';
-import { Comparison, invalid } from './comparison.ts';
+import { Comparison } from './comparison.ts';
 import { type Case, placeName, type ViolationKind } from './ledger.ts';
 import { shownId } from './record-ids.ts';
 import type { DeliveryHistory, RecordPath } from './record-path.ts';

@@ -7,7 +7,7 @@ import { runToCompletion } from '../../../base/steps.ts';
 import { timeSlices } from '../../../base/time-slices.ts';
 import { type Json, parseExactJson } from '../../json/exact-json.ts';
 import { assertJson, JsonLimitError, JsonSyntaxError } from '../../json/json-reader.ts';
-import { TestkitError } from '../../public/errors.ts';
+import { invalid, TestkitError } from '../../public/errors.ts';
 import type { PlainSchemas, ProduceOptions } from '../../public/schemas.ts';
 import {
   DECODED_LENGTH_MAX,
@@ -217,8 +217,4 @@ function parsedJson(text: Buffer): Json {
   // A value and its separator take at least two bytes.
   if (text.length >= 2 * JSON_VALUES_MAX) runToCompletion(assertJson(text, limits));
   return parseExactJson(text.toString(), limits);
-}
-
-function invalid(problem: string): TestkitError {
-  return new TestkitError('OTTLA_INVALID_ARGUMENT', problem);
 }

@@ -7,7 +7,7 @@ import { checkedInput, inputValidator } from '../../client/checked-input.ts';
 import { HttpError } from '../../http/responses.ts';
 import { isWhitespace } from '../../json/json-literals.ts';
 import { assertJson, JsonLimitError, JsonSyntaxError, partsOf } from '../../json/json-reader.ts';
-import { TestkitError } from '../../public/errors.ts';
+import { invalid } from '../../public/errors.ts';
 import type { Input } from '../../public/operations.ts';
 import { OPERATIONS } from '../operations.ts';
 import type { RouteMatch } from './router.ts';
@@ -103,8 +103,4 @@ function withPathFields({ fields }: RouteMatch, others: object): object {
   const inherited = Object.keys(others).find((field) => field in Object.prototype);
   if (inherited !== undefined) throw invalid(`There is no field ${quoted(inherited)}.`);
   return { ...others, ...fields };
-}
-
-function invalid(problem: string): TestkitError {
-  return new TestkitError('OTTLA_INVALID_ARGUMENT', problem);
 }

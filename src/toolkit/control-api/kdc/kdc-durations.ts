@@ -1,5 +1,5 @@
 /** The limits of the KDC's durations, and their parsers for the CLI and the console. */
-import { TestkitError } from '../../public/errors.ts';
+import { invalid } from '../../public/errors.ts';
 import { formatDuration, parseDuration } from '../time/duration.ts';
 
 export const KDC_DURATION_MAX_MS = 365 * 86_400_000;
@@ -22,8 +22,4 @@ export function parseLifetime(text: string, subject: string): number {
 export function parseClockOffset(text: string, subject: string): number {
   const sizeMs = parseLifetime(text.trim().replace(/^[+-]/, ''), subject);
   return text.trim().startsWith('-') ? -sizeMs : sizeMs;
-}
-
-function invalid(message: string): TestkitError {
-  return new TestkitError('OTTLA_INVALID_ARGUMENT', message);
 }

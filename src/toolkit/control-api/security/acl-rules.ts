@@ -4,7 +4,7 @@ import type { Steps } from '../../../base/steps.ts';
 import { bindingKey, CLUSTER_RESOURCE_NAME, WILDCARD } from '../../../metadata/acl-binding.ts';
 import { isHostRange, parseHostRange, parseIpAddress } from '../../../metadata/acl-host-range.ts';
 import { javaHost } from '../../../security/authorization/java-host.ts';
-import { TestkitError } from '../../public/errors.ts';
+import { invalid, TestkitError } from '../../public/errors.ts';
 import type { Acl, AclResources, AclRule } from '../../public/security.ts';
 import { bindingOf } from './acl-codes.ts';
 
@@ -133,8 +133,4 @@ export function resourcePhrase({ resourceType, resourceName }: Resource): string
 
 function tooLarge(limit: string): TestkitError {
   return invalid(`The rules stand for more than ${limit}, which is the limit. Use prefixes, or fewer rules at a time.`);
-}
-
-export function invalid(message: string): TestkitError {
-  return new TestkitError('OTTLA_INVALID_ARGUMENT', message);
 }

@@ -16,10 +16,10 @@ import { describeAclsRequest, describeAclsResponse } from '../../../wire/schema/
 import type { ClientSession } from '../../client/client-session.ts';
 import { olderReleaseError } from '../../client/missing-apis.ts';
 import { assertSuccess, requestError } from '../../client/request-errors.ts';
-import { TestkitError } from '../../public/errors.ts';
+import { invalid, TestkitError } from '../../public/errors.ts';
 import type { Acl, AclFilter } from '../../public/security.ts';
 import { aclOf, bindingOf } from './acl-codes.ts';
-import { canonicalAddress, invalid, principalOf, type Resource, resourcesOf } from './acl-rules.ts';
+import { canonicalAddress, principalOf, type Resource, resourcesOf } from './acl-rules.ts';
 import { type Source, untilInEffect } from './in-effect.ts';
 
 const SORT_ORDER = [

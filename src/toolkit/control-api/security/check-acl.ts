@@ -6,11 +6,11 @@ import { AclIndex } from '../../../security/authorization/acl-index.ts';
 import { displayName, REPLACED_BY_FUNCTION } from '../../../security/authorization/acl-types.ts';
 import { type AccessQuery, type Verdict, verdictOfAcls } from '../../../security/authorization/verdict.ts';
 import type { ClientSession } from '../../client/client-session.ts';
-import { TestkitError } from '../../public/errors.ts';
+import { invalid, TestkitError } from '../../public/errors.ts';
 import type { Acl, AclDecision, AclQuery } from '../../public/security.ts';
 import type { Session } from '../session.ts';
 import { aclOf } from './acl-codes.ts';
-import { canonicalAddress, invalid, principalOf, resourceNoun, resourcePhrase, resourcesOf } from './acl-rules.ts';
+import { canonicalAddress, principalOf, resourceNoun, resourcePhrase, resourcesOf } from './acl-rules.ts';
 import { describeAcls } from './acls.ts';
 
 const ALLOW_IF_NO_ACL = 'allow.everyone.if.no.acl.found';

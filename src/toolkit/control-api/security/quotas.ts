@@ -1,4 +1,5 @@
 /** Lists and changes client quotas over the Kafka protocol. */
+
 import { quoted } from '../../../base/phrases.ts';
 import { type ConfigTable, findKey } from '../../../config/config-key.ts';
 import { ipConfigs, userAndClientQuotaConfigs } from '../../../config/definitions/quota-configs.ts';
@@ -11,8 +12,8 @@ import {
 import { suggestion } from '../../client/checked-input.ts';
 import type { ClientSession } from '../../client/client-session.ts';
 import { assertSuccess } from '../../client/request-errors.ts';
+import { invalid } from '../../public/errors.ts';
 import type { ClientQuota, QuotaChanges, QuotaEntity } from '../../public/security.ts';
-import { invalid } from './acl-rules.ts';
 import { type Source, untilInEffect } from './in-effect.ts';
 
 export const DEFAULT_ENTITY = '<default>';

@@ -15,9 +15,8 @@ import type { InputOf } from '../../../wire/schema.ts';
 import { suggestion } from '../../client/checked-input.ts';
 import type { ClientSession } from '../../client/client-session.ts';
 import { assertSuccess } from '../../client/request-errors.ts';
-import { TestkitError } from '../../public/errors.ts';
+import { invalid, TestkitError } from '../../public/errors.ts';
 import type { ScramMechanism, ScramUser, UserOptions } from '../../public/security.ts';
-import { invalid } from './acl-rules.ts';
 import { type Source, untilInEffect } from './in-effect.ts';
 
 export const PASSWORD_BYTES_MAX = 4096;
