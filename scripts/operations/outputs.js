@@ -3,7 +3,7 @@ import { declarations, definitions } from './declarations.js';
 
 /** @typedef {import('./declarations.js').Node} Node */
 
-/** The components whose released names differ from those of their types. */
+/** The components whose names differ from those of their types. */
 const RENAMED = {
   KafkaEvent: 'Event',
   ApiIndex: 'Index',
