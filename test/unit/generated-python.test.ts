@@ -27,7 +27,7 @@ test('a new operation, type and field reach Python and the reference page', () =
     'def roll_topic(self, topic: str, *, min_age: Duration | None = None) -> list[models.Roll]:',
     'min_age_ms=duration_ms("min_age", min_age)',
     'roll_topic = awaitable(PlainApi.roll_topic)',
-    'class Roll:\n    base_offset: int | None\n    """It may be None."""',
+    'class Roll:\n    base_offset: int | None = dataclasses.field(default=None, kw_only=True)\n    """It may be None."""',
     'label: str | None = dataclasses.field(default=None, kw_only=True)',
     '| `roll_topic` |',
   ];
