@@ -60,7 +60,7 @@ test('a broker without a logger emits a process warning when it stops by itself'
   const topicData = [{ name: 't', partitionData: [{ index: 0, records: batchOf(['x']) }] }];
   await connection.send({ api: 'Produce', version: 9, body: { acks: 1, timeoutMs: 1000, topicData } });
   const [warning] = await warned;
-  expect(warning.detail).toContain('ENOENT');
+  expect(warning.detail).toContain('was deleted or moved');
   connection.close();
 });
 

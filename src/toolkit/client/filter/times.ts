@@ -21,8 +21,8 @@ const DATE_TIME =
  * Matches a text such as an HTTP date, which `Date.parse` reads the same in every time zone. It ignores a zone in
  * parentheses or before the first number, and would then use the local one.
  */
-const NAMES_UTC = /^[^(\d]*\d[^(]*(?<![a-z])(GMT|UTC)(?![a-z])/i;
-const UTC_TEXT_LENGTH_MAX = 100;
+const NAMES_OFFSET = /^[^(\d]*\d[^(]*((?<![a-z])(GMT|UTC)(?![a-z])|:\d\d [+-]\d\d:?\d\d\b)/i;
+const OTHER_TEXT_LENGTH_MAX = 100;
 
 export class Timestamp extends Scalar<bigint> {
   readonly type = 'Timestamp';
@@ -84,7 +84,7 @@ export function parseTimestamp(text: string, zone?: string): Timestamp {
     const ms = wallMs - offsetMs(offset, wallMs - offsetMs(offset, wallMs));
     return checkedTimestamp(BigInt(ms) * NANOS.ms + BigInt(fraction.slice(0, 9).padEnd(9, '0')));
   }
-  const ms = text.length <= UTC_TEXT_LENGTH_MAX && NAMES_UTC.test(text) ? Date.parse(text) : Number.NaN;
+  const ms = text.length <= OTHER_TEXT_LENGTH_MAX && NAMES_OFFSET.test(text) ? Date.parse(text) : Number.NaN;
   if (!Number.isNaN(ms)) return checkedTimestamp(BigInt(ms) * NANOS.ms);
   if (day !== undefined) fail('a time has no offset, so name its zone, as in timestamp(value.at, "UTC")');
   return fail('timestamp() needs an RFC 3339 text, such as "2026-01-31T12:00:00Z"');

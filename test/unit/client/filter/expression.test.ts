@@ -92,6 +92,8 @@ describe('an expression', () => {
       '2026-01-31T13:00+01:00[Europe/Oslo]',
       'Sat, 31 Jan 2026 12:00:00 GMT',
       'Sat Jan 31 12:00:00 UTC 2026',
+      '31 Jan 2026 13:00:00 +0100',
+      '2026/01/31 07:00 -05:00',
       'Sat Jan 31 2026 13:00:00 GMT+0100 (Central European Standard Time)',
     ].map((text) => ['timestamp(value) == time', text]),
   ])('%s is true for %j', (text, value) => {
