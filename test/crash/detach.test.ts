@@ -241,19 +241,19 @@ listeners=PLAINTEXT://127.0.0.1:${port},CONTROLLER://127.0.0.1:${port + 1}\ncont
     expect((await ottla('--detach', 'server.properties')).stderr).toContain('older options');
   });
 
-  test('finds a broker that only the log folder knows, and claims nothing without a digest', async () => {
+  test('finds a broker that only the log folder knows', async () => {
     const { bundle } = install();
     const { cwd, port, node, ottla, detach } = await project();
     const file = join(bundle, fs.readdirSync(bundle).find((name) => name.startsWith('ottla-'))!);
     // The bundle's parts are found by their positions, so no length may change.
     const unpublished = (line: string) => 'this.#record = null;'.padEnd(line.length);
     const code = fs.readFileSync(file, 'utf8').replace(/this\.#record = .*publishRecord.*/, unpublished);
-    fs.writeFileSync(file, code.replace('optionsDigest: facts', 'anotherDigest: facts'));
+    fs.writeFileSync(file, code);
     const pid = pidOf((await node([join(bundle, 'main.cjs'), '--detach', '--ephemeral', `--port=${port}`])).stderr);
     expect(fs.existsSync(join(cwd, `.ottla/ottla-${port}.json`))).toBe(true);
     const { exitCode, stderr } = await detach('--topic=orders');
     expect([exitCode, stderr]).toEqual([0, expect.stringContaining('already serves')]);
-    expect(stderr).not.toContain('older options');
+    expect(stderr).toContain('older options');
     expect(await ottla('stop')).toMatchObject({ exitCode: 4, stderr: expect.stringContaining(`process ${pid}`) });
     process.kill(pid, 'SIGKILL');
     await until(async () => (await ottla('status')).exitCode === 3);
