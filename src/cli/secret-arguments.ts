@@ -16,8 +16,13 @@ const URL_LOGIN = /(https?:\/\/)[^/]*@/g;
 
 /** Returns the arguments with an asterisk in place of everything that may be a secret. */
 export function maskedArguments(args: readonly string[]): string[] {
+  const isKafkaCommand = args[0]?.startsWith('kafka-') === true;
+  let followsSecret = false;
   return args.map((typed, index) => {
-    const argument = args[0]!.startsWith('kafka-')
+    // Without quotes, the shell splits a secret at its spaces.
+    if (followsSecret && !typed.startsWith('-')) return MASK;
+    followsSecret = isKafkaCommand && SECRET_SETTING.test(typed);
+    const argument = isKafkaCommand
       ? typed.replace(SECRET_SETTING, `$1${MASK}`).replace(URL_LOGIN, `$1${MASK}@`)
       : typed;
     if (args[0] === 'configs' && /^[\w-]+\.[\w.-]+=/.test(argument)) return maskedValue('--override', argument);

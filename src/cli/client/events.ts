@@ -53,7 +53,7 @@ async function printEvents(
   for (;;) {
     if (output.isJson) await output.jsonLines(page.events.map((event) => JSON.stringify(event)));
     else await output.lines(eventLines(page.events, output));
-    if (!follow) return;
+    if (!follow || output.isClosed) return;
     page = await http('events', { ...filter, after: page.cursor, waitMs: POLL_MS });
     if (page.dropped) output.warn('the broker dropped some events before they could be read.');
   }

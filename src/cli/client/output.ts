@@ -39,6 +39,7 @@ export class Output {
   #showsProgress = false;
   /** Whether the output has left the terminal's cursor within a line, which progress would overwrite. */
   #isWithinLine = false;
+  #isClosed = false;
 
   constructor({ stdout, stderr, isJson }: { stdout: OutputStream; stderr: OutputStream; isJson: boolean }) {
     this.isJson = isJson;
@@ -54,26 +55,41 @@ export class Output {
     return this.#stdout.columns || Number.POSITIVE_INFINITY;
   }
 
+  /** Whether a write has found that the reader of standard output has gone. */
+  get isClosed(): boolean {
+    return this.#isClosed;
+  }
+
   worded(text: Wording): string {
     return forUser(text, this.connection);
   }
 
-  /** Writes the data unchanged, and resolves when the reader has accepted it. A slow reader therefore slows the caller. */
-  write(data: string | Buffer): Promise<void> {
+  /**
+   * Writes the data unchanged, and resolves when the reader has accepted it. A slow reader therefore slows the caller.
+   * It rejects with OutputClosedError, so that a consumer stops and commits only what it printed.
+   */
+  async write(data: string | Buffer): Promise<void> {
+    await this.print(data);
+    if (this.#isClosed) throw new OutputClosedError();
+  }
+
+  /** Like `write`, but a closed output discards the data, so that the command still makes its change or fails. */
+  async print(data: string | Buffer): Promise<void> {
+    if (this.#isClosed) return;
     // A pipe's reader may print to the same terminal.
     this.clearProgress();
     if (this.isTerminal) this.#isWithinLine = data.at(-1) !== (typeof data === 'string' ? '\n' : 0x0a);
     return new Promise((resolve, reject) => {
       this.#stdout.write(data, (error?: NodeJS.ErrnoException | null) => {
-        if (!error) resolve();
-        else if (error.code === 'EPIPE' || error.code === 'ECONNRESET') reject(new OutputClosedError());
+        if (error?.code === 'EPIPE' || error?.code === 'ECONNRESET') this.#isClosed = true;
+        if (!error || this.#isClosed) resolve();
         else reject(new TestkitError('OTTLA_REQUEST_FAILED', `Cannot write to standard output: ${error.message}`));
       });
     });
   }
 
   async lines(lines: readonly string[]): Promise<void> {
-    if (lines.length > 0) await this.write(`${(this.isTerminal ? lines.map(printable) : lines).join('\n')}\n`);
+    if (lines.length > 0) await this.print(`${(this.isTerminal ? lines.map(printable) : lines).join('\n')}\n`);
   }
 
   /** Writes lines of JSON. Escaping does not change their meaning, so it also applies in a pipe. */

@@ -20,7 +20,6 @@ import type { Context } from './context.ts';
 import { collectPair, INT32_MAX, oneOf, timeMs, wholeNumber } from './flag-values.ts';
 import { asUtf8 } from './input-encoding.ts';
 import { splitJson } from './json-input.ts';
-import { ignoreClosedOutput } from './output.ts';
 import {
   configuredPartitioner,
   PARTITIONER_HELP,
@@ -219,9 +218,7 @@ async function writeAll(
 
       await warnOfSubjects(records);
       await warnOfExpiry(records, names);
-      // The rest of the input is written even if nobody reads the positions.
-      if (output.isJson)
-        await output.jsonLines(positions.map((each) => JSON.stringify(each))).catch(ignoreClosedOutput);
+      if (output.isJson) await output.jsonLines(positions.map((each) => JSON.stringify(each)));
       if (failure !== null) throw failure;
     }
   } catch (error) {

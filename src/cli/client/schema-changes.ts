@@ -18,7 +18,6 @@ import type { RegisteredSchema, SchemaCheck, SchemaReference, SchemaType } from 
 import type { Context } from './context.ts';
 import { IncompatibleSchemaError } from './exit-codes.ts';
 import { given, INT32_MAX, oneOf, wholeNumber } from './flag-values.ts';
-import { ignoreClosedOutput } from './output.ts';
 import { readInput } from './read-input.ts';
 import { type ImportResolver, referencesOf, type SubjectSchema } from './schema-imports.ts';
 import { scratchRegistry } from './scratch-registry.ts';
@@ -86,8 +85,8 @@ export async function check(context: Context, input: SchemaInput): Promise<void>
   const [name, subject] = [nameOf(input), `subject ${quoted(input.subject)}`];
   if (verdict.compatible) for (const warning of verdict.messages) output.warn(printable(`${name}: ${warning}`));
   if (verdict.compatible) return output.done(verdict, `${name} is compatible with ${subject}.`);
-  // A build step must fail even if nobody reads the reasons. They may come from another registry, and end up in a log.
-  await output.result(verdict, verdict.messages.map(printable)).catch(ignoreClosedOutput);
+  // The reasons may come from another registry, and end up in a log.
+  await output.result(verdict, verdict.messages.map(printable));
   throw new IncompatibleSchemaError('OTTLA_INVALID_ARGUMENT', `${name} is not compatible with ${subject}.`);
 }
 

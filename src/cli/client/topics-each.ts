@@ -2,7 +2,6 @@
 import { quoted } from '../../base/phrases.ts';
 import { TestkitError } from '../../toolkit/public/errors.ts';
 import type { Context } from './context.ts';
-import { ignoreClosedOutput } from './output.ts';
 
 /**
  * A failure does not stop the other topics. Each one is printed, and the first decides the exit code. `outcomeOf` returns
@@ -19,7 +18,7 @@ export async function forEachTopic(
   let failure: TestkitError | undefined;
   for (const topic of names) {
     try {
-      await action(topic).catch(ignoreClosedOutput);
+      await action(topic);
       done.push(topic);
     } catch (error) {
       if (!(error instanceof TestkitError) || names.size === 1) throw error;

@@ -98,7 +98,7 @@ async function list(context: ToolContext): Promise<void> {
   const acls = stored.filter((acl) => patterns.length === 0 || patterns.some((pattern) => selects(pattern, acl)));
   const print = async (shown: Acl[]): Promise<void> => {
     for (const [pattern, entries] of groupedBy(shown, patternText)) {
-      await context.output.write(`Current ACLs for resource \`${pattern}\`:\n${entryLines(entries)}\n`);
+      await context.output.print(`Current ACLs for resource \`${pattern}\`:\n${entryLines(entries)}\n`);
     }
   };
   if (principals.length === 0) await print(acls);
@@ -120,12 +120,11 @@ async function add({ options, output, connect }: ToolContext): Promise<void> {
   const aclText = (acl: Acl): string => `(pattern=${patternText(acl)}, entry=${entryText(acl)})`;
   const stored = await listAcls(session, {});
   const isNew = (acl: Acl): boolean => !stored.some((each) => isSameEntry(acl, each) && selects(acl, each));
-  // The change comes first, because a closed output ends the command without an error.
   await addAcls(session, wanted.filter(isNew));
   for (const [pattern, acls] of groupedBy(wanted, patternText)) {
     await output.lines(acls.filter((acl) => !isNew(acl)).map((acl) => `Acl ${aclText(acl)} already exists.`));
     const added = acls.filter(isNew);
-    if (added.length > 0) await output.write(`Adding ACLs for resource \`${pattern}\`: \n ${entryLines(added)}\n`);
+    if (added.length > 0) await output.print(`Adding ACLs for resource \`${pattern}\`: \n ${entryLines(added)}\n`);
   }
 }
 
@@ -138,7 +137,7 @@ async function remove({ options, output, streams, connect }: ToolContext): Promi
     for (const [pattern, entries] of wanted) {
       if (replies !== undefined) {
         const change = entries.length === 0 ? 'delete all ACLs for' : `remove ACLs: \n ${entryLines(entries)} from`;
-        await output.write(`Are you sure you want to ${change} resource filter \`${patternText(pattern)}\`? (y/n)\n`);
+        await output.print(`Are you sure you want to ${change} resource filter \`${patternText(pattern)}\`? (y/n)\n`);
         const reply = await replies.next();
         if (reply.done === true)
           throw new ToolError('The input ended without a reply. Add --force to skip the question.');

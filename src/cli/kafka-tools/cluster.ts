@@ -17,7 +17,7 @@ export const kafkaCluster: Tool = {
     'include-fenced-brokers': 'unimplemented',
   },
   async run(context) {
-    const command = context.options.words.join(' ');
+    const command = context.options.command();
     if (command === 'cluster-id') await printClusterId(context);
     else if (command === 'api-versions') await printApiVersions(context);
     else

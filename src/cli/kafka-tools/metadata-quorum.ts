@@ -31,7 +31,7 @@ export const kafkaMetadataQuorum: Tool = {
     'dry-run': 'unimplemented',
   },
   async run({ options, output, connect }) {
-    const command = options.words.join(' ');
+    const command = options.command();
     if (command !== 'describe') {
       throw new ToolError(
         `Ottla implements only describe, not "${command}". Use Apache Kafka's own script for the rest.`,

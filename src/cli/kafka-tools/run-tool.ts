@@ -14,7 +14,7 @@ import { lacksActiveController, MISSING_MAJORITY } from '../../toolkit/client/ad
 import type { ClusterClient } from '../../toolkit/client/cluster-client.ts';
 import { isRetriable, withPackageFailure } from '../../toolkit/client/request-errors.ts';
 import { TestkitError } from '../../toolkit/public/errors.ts';
-import { Output, OutputClosedError } from '../client/output.ts';
+import { Output } from '../client/output.ts';
 import type { StandardStreams } from '../client/run-client-command.ts';
 import { withException } from './exceptions.ts';
 import { MISSING_SCRIPTS, refuseScript } from './missing-scripts.ts';
@@ -22,7 +22,7 @@ import { fromPflag } from './pflag-arguments.ts';
 import type { Tool, ToolContext } from './tool.ts';
 import { connect } from './tool-connection.ts';
 import { ToolError } from './tool-error.ts';
-import { type OptionSpecs, ToolOptions } from './tool-options.ts';
+import { type OptionSpecs, strayArguments, ToolOptions } from './tool-options.ts';
 import { TOOLS } from './tools.ts';
 import { takeZooKeeper } from './zookeeper-option.ts';
 
@@ -63,7 +63,7 @@ export async function runTool(
       return options.has('help') && tool.usesArgparse !== true ? 1 : 0;
     }
     if (tool.words === undefined && options.words.length > 0) {
-      output.warn(`As in Kafka, arguments that belong to no option are ignored: ${options.words.join(' ')}`);
+      output.warn(`As in Kafka, the command ignores ${strayArguments(options.words.length)}`);
     }
 
     return await tool.run({
@@ -79,7 +79,6 @@ export async function runTool(
     });
   } catch (cause) {
     const error = withPackageFailure(cause);
-    if (error instanceof OutputClosedError) return 0;
     if (!(error instanceof ToolError || error instanceof TestkitError || error instanceof ConfigError)) throw error;
     streams.stderr.write(`${withException(error).split('\n').map(printable).join('\n')}\n`);
     if (client && isRetriable(error) && (await lacksActiveController(client))) output.warn(MISSING_MAJORITY);

@@ -26,7 +26,7 @@ export const kafkaStorage: Tool = {
   },
   async run(context) {
     const { options, output, runOttla } = context;
-    const command = options.words.join(' ');
+    const command = options.command();
     const given = Object.keys(kafkaStorage.options).filter((name) => options.has(name));
     if (command === 'format') {
       const flagsOf = (name: string): string[] =>

@@ -1,4 +1,5 @@
 /** Parses a command line by the rules of JOpt Simple, the library that most of Kafka's tools use. */
+import { counted } from '../../base/phrases.ts';
 import { ToolError } from './tool-error.ts';
 
 export interface OptionSpec {
@@ -106,6 +107,14 @@ export class ToolOptions {
     return given[0]!;
   }
 
+  /** Returns the subcommand, which must be the only word. */
+  command(): string {
+    const [word = ''] = this.words;
+    const strayCount = this.words.length - (/^[a-z-]*$/.test(word) ? 1 : 0);
+    if (strayCount > 0) throw new ToolError(`Found ${strayArguments(strayCount)}`);
+    return word;
+  }
+
   /** Throws unless these options precede the subcommand and all others follow it, as argparse requires. */
   assertBeforeCommand(names: readonly string[]): void {
     for (const [index, name] of this.order.entries()) {
@@ -120,6 +129,11 @@ export class ToolOptions {
     const other = this.has(name) ? others.find((each) => this.has(each)) : undefined;
     if (other !== undefined) throw new ToolError(`Option "[${name}]" can't be used with option "[${other}]"`);
   }
+}
+
+/** The arguments are not quoted, because a slip in quoting may have split a password. */
+export function strayArguments(count: number): string {
+  return `${counted(count, 'argument')} without an option. Put quotes around a value that has spaces.`;
 }
 
 export function isInteger(text: string, bits: number): boolean {
@@ -148,11 +162,14 @@ export function looksLikeOption(argument: string): boolean {
 export function completed(typed: string, specs: OptionSpecs, acceptsPrefixes: boolean): string {
   const names = namesBySpelling(specs);
   if (names.has(typed)) return typed;
+  // The text after a space or a colon may be a password.
+  const [, name, rest] = /^([^\s:]*)(.*)$/s.exec(typed)!;
+  if (rest !== '' && names.has(name!)) throw new ToolError(`Give --${name} and its value as two arguments.`);
   const matches = [...names.keys()].filter((spelling) => spelling.startsWith(typed));
   if (acceptsPrefixes && new Set(matches.map((spelling) => names.get(spelling))).size === 1) return matches[0]!;
   const usable = matches.filter((spelling) => specs[names.get(spelling)!] !== 'unimplemented');
   const advice = usable.length === 0 ? '--help lists the options.' : `It could mean --${usable.join(' or --')}.`;
-  throw new ToolError(`${typed} is not a recognized option. ${advice}`);
+  throw new ToolError(`${name}${rest === '' ? '' : '…'} is not a recognized option. ${advice}`);
 }
 
 /** A required value is the next argument, even if that looks like an option. */

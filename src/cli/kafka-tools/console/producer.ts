@@ -128,7 +128,7 @@ async function writeInput(
   let number = 0;
   try {
     for (;;) {
-      if (stdin.isTTY === true && output.isTerminal) await output.write('>');
+      if (stdin.isTTY === true && output.isTerminal) await output.print('>');
       const { done, value } = await unlessAborted(chunks.next(), interrupted);
       if (done === true) return;
       const lines: Line[] = [];

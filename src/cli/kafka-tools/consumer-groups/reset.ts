@@ -31,7 +31,7 @@ export const RESET_TARGETS: OptionSpecs = {
 interface Reset extends GroupsContext {
   readonly timestamp: number | undefined;
   readonly fromFile: readonly GroupOffset[] | undefined;
-  /** These lines are printed after the commits, because a closed output ends the command without an error. */
+  /** These lines are printed before the table of offsets. */
   readonly notes: string[];
 }
 

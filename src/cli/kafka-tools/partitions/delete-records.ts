@@ -63,7 +63,6 @@ export const kafkaDeleteRecords: Tool = {
     });
     for (const result of results.values())
       if (typeof result !== 'number' && !isRetriable(result)) output.warn(result.message);
-    // Nothing is printed earlier, because a closed output ends the command without an error.
     await output.lines([
       'Executing records delete operation',
       'Records delete operation completed:',

@@ -77,7 +77,7 @@ export const kafkaReassignPartitions: Tool = {
     );
     try {
       for await (const text of action.run(options, () => connect({ clientId: 'reassign-partitions-tool' }))) {
-        await (text === NO_MOVES ? output.write(text) : output.lines(text.split('\n')));
+        await (text === NO_MOVES ? output.print(text) : output.lines(text.split('\n')));
       }
       return 0;
     } catch (error) {
