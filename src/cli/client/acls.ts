@@ -1,12 +1,12 @@
 /** `ottla acls` */
 
 import type { Command } from 'commander';
-import { counted } from '../../base/phrases.ts';
+import { abbreviatedList, counted } from '../../base/phrases.ts';
 import { runToCompletion } from '../../base/steps.ts';
 import { ottlaClient, wording } from '../../base/suggestion.ts';
 import { ACL_FILE_BYTES_MAX, parseAclFile, readAclFile } from '../../local/acl-file.ts';
 import { testkitError } from '../../toolkit/client/request-errors.ts';
-import { likelyMistake } from '../../toolkit/control-api/security/acl-mistakes.ts';
+import { broadPatterns, likelyMistake } from '../../toolkit/control-api/security/acl-mistakes.ts';
 import { type Expansion, expandRules } from '../../toolkit/control-api/security/acl-rules.ts';
 import { invalid } from '../../toolkit/public/errors.ts';
 import type { Acl } from '../../toolkit/public/security.ts';
@@ -26,8 +26,9 @@ import type { Context } from './context.ts';
 import { NegativeResultError } from './exit-codes.ts';
 import { given } from './flag-values.ts';
 import { inBrokerIfServed } from './in-broker.ts';
-import { ignoreClosedOutput, type Output } from './output.ts';
+import type { Output } from './output.ts';
 import { readInput } from './read-input.ts';
+import { alignedLines, type Table } from './table.ts';
 
 interface ChangeFlags extends AclFlags {
   file?: string[];
@@ -77,7 +78,7 @@ async function list({ kafka, output }: Context, flags: AclFlags): Promise<void> 
   const acls = await kafka('listAcls', filter);
   await output.result(
     acls,
-    tableOf(acls, output, Object.keys(filter).length === 0 ? 'There are no ACLs.' : 'No ACL matches.'),
+    output.table(aclTable(acls), Object.keys(filter).length === 0 ? 'There are no ACLs.' : 'No ACL matches.'),
   );
 }
 
@@ -98,6 +99,20 @@ async function remove(context: Context, { yes = false, ifExists, ...flags }: Rem
     throw testkitError('OTTLA_NOT_FOUND', wording`There is no such ACL. ${advice}`);
   }
   await report('Removed', removed, context.output);
+  if (flags.file !== undefined) reportListing(removed, context.output);
+}
+
+/** The user may never have seen the file, and the listing of one resource has wildcards and prefixes too. */
+function reportListing(removed: readonly Acl[], output: Output): void {
+  if (!output.isTerminal && !output.isJson && removed.length > 0) {
+    for (const line of [`Removed ${counted(removed.length, 'ACL')}.`, ...alignedLines(aclTable(removed))])
+      output.notice(line);
+  }
+  const patterns = broadPatterns(removed);
+  if (patterns.length === 0) return;
+  output.warn(
+    `Some of the removed ACLs also covered other resources: ${abbreviatedList(patterns)}. To restore them, give the same input to "acls add --file".`,
+  );
 }
 
 async function check(context: Context, flags: AclFlags): Promise<void> {
@@ -107,8 +122,7 @@ async function check(context: Context, flags: AclFlags): Promise<void> {
   const resource = atMostOne('resource', resourcesIn(flags));
   const query = { principal, operation, ...resource, ...given({ host: atMostOne('--host', flags.host) }) };
   const decision = await (await inBrokerIfServed(context))('checkAcl', query);
-  // A closed pipe must not turn a denial into success.
-  await context.output.result(decision, [decision.message]).catch(ignoreClosedOutput);
+  await context.output.result(decision, [decision.message]);
   if (!decision.allowed) throw new NegativeResultError();
 }
 
@@ -136,10 +150,10 @@ function atMostOne<Value>(subject: string, values: readonly Value[] = []): Value
 function report(verb: string, acls: readonly Acl[], output: Output): Promise<void> {
   const sentence = `${verb} ${counted(acls.length, 'ACL')}.`;
   if (!output.isTerminal || acls.length === 0) return output.done(acls, sentence);
-  return output.result(acls, [sentence, '', ...tableOf(acls, output, '')]);
+  return output.result(acls, [sentence, '', ...output.table(aclTable(acls), '')]);
 }
 
-function tableOf(acls: readonly Acl[], output: Output, whenEmpty: string): string[] {
+function aclTable(acls: readonly Acl[]): Table {
   const columns = ['PRINCIPAL', 'PERMISSION', 'OPERATION', 'RESOURCE', 'NAME', 'PATTERN', 'HOST'];
   const rows = acls.map((acl) => [
     acl.principal,
@@ -150,5 +164,5 @@ function tableOf(acls: readonly Acl[], output: Output, whenEmpty: string): strin
     acl.patternType,
     acl.host,
   ]);
-  return output.table({ columns, rows }, whenEmpty);
+  return { columns, rows };
 }

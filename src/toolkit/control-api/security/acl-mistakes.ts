@@ -20,3 +20,14 @@ export function likelyMistake(acls: readonly Acl[]): string | null {
   }
   return null;
 }
+
+/** Names the wildcards and the prefixes of these ACLs, each of which covers more than one resource. */
+export function broadPatterns(acls: readonly Acl[]): string[] {
+  const phrases = acls.flatMap(({ resourceType, resourceName, patternType }) => {
+    const type = resourceType.toLowerCase().replaceAll('_', ' ');
+    if (resourceType === 'CLUSTER') return [];
+    if (patternType === 'PREFIXED') return `${type} prefix ${quoted(resourceName)}`;
+    return resourceName === WILDCARD ? `${type} ${quoted(resourceName)}` : [];
+  });
+  return [...new Set(phrases)];
+}

@@ -96,6 +96,23 @@ export function securityScenarios(as: (login: string) => Cli): void {
     expect(await outputOf(admin('acls --principal erin --json'))).toBe(input);
   });
 
+  test('removing a listing names the ACLs, and warns of those that cover other topics', async () => {
+    await outputOf(admin('acls add --principal gil --operation read --topic payments'));
+    await outputOf(admin('acls add --principal gil --operation write --topic *'));
+    await outputOf(admin('acls add --principal gil --operation read --topic pay --prefixed --deny'));
+    const input = await outputOf(admin('acls --principal gil --topic payments --json'));
+    const { stdout, stderr } = await admin('acls remove --file -', { input });
+    expect(stdout).toBe('');
+    expect(stderr).toContain('Removed 3 ACLs');
+    expect(stderr).toMatch(/User:gil +DENY +READ +TOPIC +pay +PREFIXED/);
+    expect(stderr).toContain('also covered other resources: topic "*", topic prefix "pay".');
+
+    await outputOf(admin('acls add --file -', { input }));
+    const [literal] = JSON.parse(input).filter(({ resourceName }) => resourceName === 'payments');
+    expect((await admin('acls remove --file - --json', { input: JSON.stringify([literal]) })).stderr).toBe('');
+    expect((await admin('acls remove --file - --json', { input })).stderr).toContain('other resources');
+  });
+
   test('a CIDR range is a host', async () => {
     await outputOf(admin('acls add --principal fay --operation read --group g --host 127.0.0.0/30'));
     const check = async (host: string) =>
