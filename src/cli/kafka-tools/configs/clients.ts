@@ -5,8 +5,17 @@ import { doubleText } from '../../../config/config-value.ts';
 import { scramMechanisms } from '../../../metadata/scram-credential.ts';
 import type { ClientSession } from '../../../toolkit/client/client-session.ts';
 import { DEFAULT_ENTITY, listQuotas, setQuotas } from '../../../toolkit/control-api/security/quotas.ts';
-import { deleteCredentials, listUsers, setUser } from '../../../toolkit/control-api/security/users.ts';
+import {
+  deleteCredentials,
+  isStartupUser,
+  listUsers,
+  setUser,
+  startupUserError,
+} from '../../../toolkit/control-api/security/users.ts';
 import type { ClientQuota } from '../../../toolkit/public/security.ts';
+import { httpBackend } from '../../client/http-backend.ts';
+import { inBrokerIfServed } from '../../client/in-broker.ts';
+import type { Connection } from '../tool-connection.ts';
 import { ToolError } from '../tool-error.ts';
 import type { ToolOptions } from '../tool-options.ts';
 import type { Changes, Entity } from './entities.ts';
@@ -38,13 +47,14 @@ export async function describeClients(session: ClientSession, entities: readonly
 }
 
 export async function alterClients(
-  { session, options }: { session: ClientSession; options: ToolOptions },
+  { connection, options }: { connection: Connection; options: ToolOptions },
   entities: readonly Entity[],
   changes: Changes,
 ): Promise<void> {
+  const { session } = connection;
   if (changes.some(([key]) => key.toUpperCase().startsWith('SCRAM'))) {
     if (!canHaveCredentials(entities)) throw new ToolError('A SCRAM credential needs one named user, and no client.');
-    return alterCredentials(session, entities[0]!.name!, changes);
+    return alterCredentials(connection, entities[0]!.name!, changes);
   }
   const [current] = changes.some(([, value]) => value === null) ? await quotasOf(session, entities) : [];
   const quotas = changes.map(([key, value]) => {
@@ -76,11 +86,14 @@ async function quotasOf(session: ClientSession, entities: readonly Entity[]): Pr
   );
 }
 
-async function alterCredentials(session: ClientSession, user: string, changes: Changes): Promise<void> {
+async function alterCredentials(connection: Connection, user: string, changes: Changes): Promise<void> {
+  const { session } = connection;
   const parsed = changes.map(([key, value]) => {
     const found = scramMechanisms.find(({ name }) => name === key);
     if (found === undefined)
-      throw new ToolError(`${key} is not SCRAM-SHA-256 or SCRAM-SHA-512. Change quotas in a separate command.`);
+      throw new ToolError(
+        `${key.replace(/=.*/s, '=…')} is not SCRAM-SHA-256 or SCRAM-SHA-512. Change quotas in a separate command.`,
+      );
     const { name: mechanism, iterationsMin, iterationsMax } = found;
     if (value === null) return { mechanism, credential: null };
     const [, count = '-1', password] = /^(?:iterations=(-?\d+),)?password=(.+)$/.exec(value) ?? [];
@@ -92,6 +105,17 @@ async function alterCredentials(session: ClientSession, user: string, changes: C
     }
     return { mechanism, credential: { password, iterations } };
   });
+
+  if (await isStartupUser(await inBrokerIfServed({ ...connection, http: httpBackend(connection) }), user)) {
+    // As in `ottla users delete`, a stored password is still revoked.
+    let outcome = '';
+    for (const { mechanism, credential } of parsed) {
+      if (credential === null && (await deleteCredentials(session, user, mechanism)))
+        outcome += ` Its stored ${mechanism} credential was deleted.`;
+    }
+    throw startupUserError(user, `can log in with it until you change or remove it there.${outcome}`);
+  }
+
   for (const { mechanism, credential } of parsed) {
     if (credential !== null) await setUser(session, user, { mechanism, ...credential });
     else if (!(await deleteCredentials(session, user, mechanism)))

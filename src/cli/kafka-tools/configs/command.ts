@@ -36,10 +36,10 @@ export const kafkaConfigs: Tool = {
       return 0;
     }
     const changes = changesOf(options);
-    const { session } = await connect();
+    const connection = await connect();
     await (isResource(first)
-      ? alterResource(session, first, changes)
-      : alterClients({ session, options }, entities, changes));
+      ? alterResource(connection.session, first, changes)
+      : alterClients({ connection, options }, entities, changes));
     const { type, name } = first;
     const subject =
       name === '' ? `default config for ${type} in the cluster` : `config for ${type.slice(0, -1)} ${name}`;

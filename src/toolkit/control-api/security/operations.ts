@@ -1,11 +1,9 @@
 import * as v from 'valibot';
-import { quoted } from '../../../base/phrases.ts';
 import { runTimeSliced } from '../../../base/steps.ts';
 import { timeSlices } from '../../../base/time-slices.ts';
 import { scramMechanisms } from '../../../metadata/scram-credential.ts';
 import { integer } from '../../client/checked-input.ts';
 import type { ClientSession } from '../../client/client-session.ts';
-import { invalid } from '../../public/errors.ts';
 import type { Acl, AclRule } from '../../public/security.ts';
 import { name, noInput, optional } from '../input-fields.ts';
 import type { Implementations } from '../operation.ts';
@@ -15,7 +13,7 @@ import { ACLS_MAX, type Expansion, expandRules } from './acl-rules.ts';
 import { addAcls, listAcls, removeAcls } from './acls.ts';
 import { checkWithAuthorizer, checkWithListedAcls } from './check-acl.ts';
 import { DEFAULT_ENTITY, listQuotas, setQuotas } from './quotas.ts';
-import { deleteCredentials, listUsers, setUser, unknownUser } from './users.ts';
+import { deleteCredentials, listUsers, setUser, startupUserError, unknownUser } from './users.ts';
 
 const rules = () =>
   v.strictObject({
@@ -114,5 +112,5 @@ function isInBroker(session: ClientSession): session is Session {
 /** No request can revoke the password of such a user, so a call must not appear to have done that. */
 function refuseStartupUser(session: ClientSession, userName: string, consequence: string): void {
   if (!isInBroker(session) || !session.cluster.home.isStartupUser(userName)) return;
-  throw invalid(`User ${quoted(userName)} has a password from --user, 'users' or a login module, and ${consequence}`);
+  throw startupUserError(userName, consequence);
 }

@@ -89,6 +89,23 @@ export async function unknownUser(session: ClientSession, name: string): Promise
   return new TestkitError('OTTLA_NOT_FOUND', message, { kafkaError: 'RESOURCE_NOT_FOUND' });
 }
 
+export function startupUserError(name: string, consequence: string): TestkitError {
+  const message = `User ${quoted(name)} has a password from --user, 'users' or a login module, and ${consequence}`;
+  return new TestkitError('OTTLA_INVALID_ARGUMENT', message, { kafkaError: 'POLICY_VIOLATION' });
+}
+
+/**
+ * Asks a broker whether a user has a password from its start. `setUser` refuses such a user before it refuses an empty
+ * password, so the call changes nothing.
+ */
+export async function isStartupUser(
+  run: (name: 'setUser', input: { user: string; password: string }) => Promise<unknown>,
+  user: string,
+): Promise<boolean> {
+  const error = await run('setUser', { user, password: '' }).catch((cause: unknown) => cause);
+  return error instanceof TestkitError && error.kafkaError === 'POLICY_VIOLATION';
+}
+
 type Alteration = InputOf<typeof alterUserScramCredentialsRequest>;
 
 /** Kafka refuses a request that names a user twice, so each mechanism takes its own. Returns whether anything changed. */
