@@ -18,6 +18,8 @@ type NewRecord struct {
 	Partition *int
 	// Timestamp defaults to the current time.
 	Timestamp time.Time
+	// transaction marks the copy of a record that was never committed, which the broker refuses.
+	transaction string
 }
 
 // Header is a record header. A nil Value is Kafka's null.
@@ -56,6 +58,9 @@ func (r newRecordJSON) MarshalJSON() ([]byte, error) {
 	}
 	if len(r.Headers) > 0 {
 		fields["headers"] = r.Headers
+	}
+	if r.transaction != "" {
+		fields["transaction"] = r.transaction
 	}
 	if r.Partition != nil {
 		fields["partition"] = r.Partition
@@ -167,7 +172,7 @@ func (r Record) Header(name string) string {
 
 // Copy returns a record to produce with the same key, value, headers and timestamp. Its key chooses its partition.
 func (r Record) Copy() NewRecord {
-	return NewRecord{Key: r.Key, Value: r.Value, Headers: r.Headers, Timestamp: r.Timestamp}
+	return NewRecord{Key: r.Key, Value: r.Value, Headers: r.Headers, Timestamp: r.Timestamp, transaction: r.Transaction}
 }
 
 // String makes a record readable in the message of a failed test.

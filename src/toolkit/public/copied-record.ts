@@ -1,4 +1,5 @@
 /** Lets a record that `records()` returned be written again, as it is or after a spread that changes some fields. */
+import { invalid } from './errors.ts';
 import { hasChangedPartition } from './read-partitions.ts';
 import type { KafkaRecord, NewRecord } from './records.ts';
 import type { ProduceOptions } from './schemas.ts';
@@ -6,7 +7,15 @@ import type { ProduceOptions } from './schemas.ts';
 /** Converts the records that were read from a topic, and leaves anything else for validation. */
 export function withCopiedRecords(records: readonly NewRecord[], options: ProduceOptions = {}): readonly NewRecord[] {
   if (!Array.isArray(records) || !records.some(wasRead)) return records;
-  return records.map((record) => (wasRead(record) ? copyOf(record, options) : record));
+  return records.map((record, index) => {
+    if (!wasRead(record)) return record;
+    if (record.transaction) throw invalid(`records[${index}]: ${uncommittedProblem(record.transaction)}`);
+    return copyOf(record, options);
+  });
+}
+
+export function uncommittedProblem(transaction: 'aborted' | 'open'): string {
+  return `this record is from an ${transaction} transaction, and writing it would commit it. Leave it out, or clear its field "transaction".`;
 }
 
 function wasRead(record: unknown): record is KafkaRecord {

@@ -160,7 +160,7 @@ export const DEFINITIONS = {
     Omit<PageOptions, 'columns' | 'formatTimes'> & { encoding?: RecordEncoding },
     ExportPage
   >({
-    summary: 'Read a page as JSON Lines',
+    summary: "Read a page's committed records as JSON Lines",
     needs: ['READ TOPIC'],
     waits: true,
   }),

@@ -112,6 +112,11 @@ def encode_records(
 
 def _encode(subject: str, record: NewRecord | Record, with_schema: Sequence[str]) -> dict[str, Any]:
     if isinstance(record, Record):
+        if record.transaction is not None:
+            raise invalid_argument(
+                f"{subject} is from an {record.transaction} transaction, and writing it would commit it. "
+                "Leave it out, or replace its transaction with None."
+            )
         record = _copy_of(subject, record, with_schema)
     if not isinstance(record, Mapping):
         raise invalid_argument(f"{subject} must be a dict, such as {_EXAMPLE}, not {type(record).__name__}.")

@@ -49,6 +49,7 @@ export async function exportRecords(session: ClientSession, options: Input<'expo
   let bytes = 0;
   const log = await TopicLog.open(session, options.topic);
   const { progress } = await readPage(log, options, async (record, scanBytes) => {
+    if (record.transaction !== undefined) return bytes;
     const line = await runTimeSliced(lineOf(session, record, bytes + scanBytes, options.encoding), budget);
     lines.push(line);
     bytes += line.length;

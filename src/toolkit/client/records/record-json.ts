@@ -10,7 +10,7 @@
  * - With the encoding `base64`, the form does not depend on the data. Every record has `keyBase64`, `valueBase64`, a list
  *   of headers with `valueBase64`, and `transaction`, each of which is null or empty if the record has none.
  * - On input, only `value` is required. A record with an `offset` was read from a topic, so its `topic`, `partition` and
- *   `offset` describe its origin and do not decide where it is written.
+ *   `offset` describe its origin and do not decide where it is written. A record with a `transaction` is refused.
  * - Input may also be the JSON that kcat or rpk prints.
  * - A decoded record also has `valueSchema`, and either `decodedValue` or `valueError`, and the same for its key. With the
  *   encoding `base64`, it has the text of the decoded value in `decodedValueJson`.
@@ -33,6 +33,7 @@ import {
   withoutWhitespace,
 } from '../../json/json-literals.ts';
 import { JsonLimitError, JsonReader, JsonSyntaxError, OPEN_ARRAY, OPEN_OBJECT } from '../../json/json-reader.ts';
+import { uncommittedProblem } from '../../public/copied-record.ts';
 import { TestkitError } from '../../public/errors.ts';
 import type { RecordData } from '../../public/records.ts';
 import type { DecodedFields, ProduceOptions } from '../../public/schemas.ts';
@@ -161,6 +162,8 @@ class RecordParser {
     const { fields, headers } = yield* this.#record();
     if (fields.has('payload') && fields.has('offset') && !hasValue(fields)) renameKcatFields(fields, this.#schemas);
     this.#assertKnown(fields);
+    const transaction = transactionOf(fields);
+    if (transaction !== null) throw this.#invalid(uncommittedProblem(transaction));
     const { keySchema, valueSchema } = this.#schemas;
     if (!hasValue(fields)) throw this.#invalid('"value" is required. Use null for a tombstone.');
     const partition = fields.has('offset') && !keepsPartition ? NULL : (fields.get('partition') ?? NULL);
@@ -177,7 +180,7 @@ class RecordParser {
   *storedRecord(): Steps<RecordData> {
     const { fields, headers } = yield* this.#record();
     const timestamp = this.#timestamp(fields.get('timestamp') ?? Buffer.from('-1'));
-    const transaction = (fields.get('transaction') ?? NULL).toString();
+    const transaction = transactionOf(fields);
     return {
       topic: yield* textOfLiteral(fields.get('topic') ?? Buffer.from('""')),
       partition: Number(fields.get('partition')?.toString()),
@@ -187,7 +190,7 @@ class RecordParser {
       value: yield* this.#content(fields, 'value'),
       rawHeaders: headers,
       ...(typeof timestamp === 'bigint' ? { exactTimestamp: timestamp } : {}),
-      ...(transaction === 'null' ? {} : { transaction: transaction === '"open"' ? 'open' : 'aborted' }),
+      ...(transaction === null ? {} : { transaction }),
       ...decodedFieldsOf(fields),
     };
   }
@@ -344,6 +347,12 @@ function decodedFieldsOf(fields: Fields): DecodedFields {
     else if (DECODED_FIELD.test(name)) decoded[name] = JSON.parse(source.toString());
   }
   return decoded;
+}
+
+function transactionOf(fields: Fields): 'aborted' | 'open' | null {
+  const source = fields.get('transaction') ?? NULL;
+  if (isNull(source)) return null;
+  return source.toString() === '"open"' ? 'open' : 'aborted';
 }
 
 function hasValue(fields: Fields): boolean {

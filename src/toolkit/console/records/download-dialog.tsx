@@ -20,9 +20,9 @@ export function DownloadDialog({ selection, onClose }: { selection: Selection; o
   return (
     <Dialog title="Download records" submitLabel="Download" onSubmit={download} onClose={onClose}>
       <p>
-        The file has one whole record per line, as JSON, with the oldest first. A key or value that has a schema is
-        included both as bytes and in decoded form. The file holds the {selection.order ?? 'newest'}{' '}
-        {formatCount(EXPORT_RECORDS_MAX)} records that match the current filters, or about{' '}
+        The file has one whole record per line, as JSON, with the oldest first. Records of aborted and open transactions
+        are left out. A key or value that has a schema is included both as bytes and in decoded form. The file holds the{' '}
+        {selection.order ?? 'newest'} {formatCount(EXPORT_RECORDS_MAX)} records that match the current filters, or about{' '}
         {EXPORT_LENGTH_MAX / 1024 ** 2} MiB if that is less. For more, use <code>ottla consume --json</code>.
       </p>
       {progress && (

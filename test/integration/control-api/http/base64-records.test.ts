@@ -55,7 +55,7 @@ it('applies only on request, and refuses another encoding', async () => {
   });
 });
 
-it('marks the records of aborted and open transactions, and accepts them back', async () => {
+it('marks the records of aborted and open transactions, and neither exports nor accepts them', async () => {
   await broker.createTopic('payments');
   const kafka = new Kafka({ brokers: [broker.bootstrapServers], logLevel: logLevel.NOTHING, retry: { retries: 12 } });
   const producer = kafka.producer({ transactionalId: 'pay' });
@@ -68,8 +68,17 @@ it('marks the records of aborted and open transactions, and accepts them back', 
   }
   const { json } = await api('GET', 'payments/records?encoding=base64&isolation=read_uncommitted');
   expect(json).toMatchObject([{ transaction: null }, { transaction: 'aborted' }, { transaction: 'open' }]);
-  await api('POST', 'replayed/records', json);
-  expect((await broker.records('replayed')).map((record) => record.text())).toEqual(['commit', 'abort', null]);
+  const read = await broker.records('payments', { isolation: 'read_uncommitted' });
+  for (const index of [1, 2]) {
+    const refusal = new RegExp(`records\\[1\\].*${json[index].transaction} transaction.*Leave it out`);
+    expect((await api('POST', 'replayed/records', [json[0], json[index]])).json.message).toMatch(refusal);
+    await expect(broker.produce('replayed', [read[0], read[index]])).rejects.toThrow(refusal);
+  }
+  await api('POST', 'replayed/records', [json[0]]);
+  await broker.produce('replayed', [{ ...read[1], transaction: undefined }]);
+  expect((await broker.records('replayed')).map((record) => record.text())).toEqual(['commit', 'abort']);
+  const { json: exported } = await api('POST', 'payments/export', {});
+  expect([exported.count, JSON.parse(exported.lines).value]).toEqual([1, 'commit']);
 });
 
 it('applies to an export', async () => {

@@ -76,7 +76,9 @@ describe('the JSON form of a record', () => {
     const rawHeaders = ['b', '1', 'b'].map((name, index) => [name, bytes(`v${index}`)]);
     const record = stored({ rawHeaders, exactTimestamp, timestamp: Number(exactTimestamp), transaction: 'open' });
     expect(recordFromJson(bytes(recordToJson(record)), 'response')).toEqual(record);
-    expect(parse(recordToJson(record))).toMatchObject({ headers: rawHeaders, timestamp: exactTimestamp });
+    expect(() => parse(recordToJson(record))).toThrow('line 3: this record is from an open transaction');
+    const committed = recordToJson({ ...record, transaction: undefined });
+    expect(parse(committed)).toMatchObject({ headers: rawHeaders, timestamp: exactTimestamp });
   });
 
   it('does not store the indentation of a formatted document', () => {

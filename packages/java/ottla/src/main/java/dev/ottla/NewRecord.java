@@ -69,8 +69,13 @@ public final class NewRecord extends Fields {
   }
 
   static NewRecord copyOf(KafkaRecord read) {
-    return new NewRecord(
+    NewRecord copy = new NewRecord(
         Content.ofBytes(read.key(), read.decodedKeyJson()), Content.ofBytes(read.value(), read.decodedValueJson()));
+    // The broker refuses a record that was never committed.
+    if (read.transaction() != null) {
+      copy.set("transaction", read.transaction());
+    }
+    return copy;
   }
 
   /** Adds a header, whose value may be null. A name can be repeated. */
