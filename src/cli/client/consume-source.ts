@@ -4,10 +4,12 @@ import { setMaxListeners } from 'node:events';
 import { counted, quoted } from '../../base/phrases.ts';
 import { ottlaClient, wording } from '../../base/suggestion.ts';
 import type { Endpoint } from '../../config/listeners.ts';
+import { committedOffsets } from '../../toolkit/client/admin/committed-offsets.ts';
 import { listed, partitionName } from '../../toolkit/client/admin/phrases.ts';
 import type { ClientSession } from '../../toolkit/client/client-session.ts';
 import { ClusterClient } from '../../toolkit/client/cluster-client.ts';
 import { GroupConsumer, type GroupOptions } from '../../toolkit/client/consumer/group-consumer.ts';
+import { OUTAGE_MAX_MS } from '../../toolkit/client/consumer/group-member.ts';
 import type { RecordSource } from '../../toolkit/client/consumer/record-source.ts';
 import { type ReadLimits, type TopicStart, TopicsReader } from '../../toolkit/client/consumer/topics-reader.ts';
 import type { Isolation } from '../../toolkit/client/records/partition-requests.ts';
@@ -41,19 +43,38 @@ export async function openSource(context: Context, topics: readonly string[], fl
   const { session, output } = context;
   const { group, isolation, until, untilEnd } = flags;
   const limits: ReadLimits = { isolation, follow: untilEnd !== true, untilMs: until };
+  const known = group === undefined ? new Set<string>() : await committedTopics(session, group);
   const starts: TopicStart[] = [];
-  for (const topic of topics)
-    starts.push({ topic, partitions: flags.partition, from: await startOf(session, topic, flags) });
+  for (const topic of topics) {
+    const from = await startOf(session, topic, flags);
+    // A commit would pass the older records of a partition that the group has yet to read.
+    starts.push({
+      topic,
+      partitions: flags.partition,
+      from: from === 'latest' && known.has(topic) ? 'earliest' : from,
+    });
+  }
   const source = await TopicsReader.open(session, starts, limits);
-  const startsAtEnd = starts[0]!.from === 'latest';
-  if (group !== undefined) return joinGroup(context, { group, topics, limits, starts: source.offsets }, startsAtEnd);
-  const skipsRecords = startsAtEnd && source.offsets.some(({ offset }) => offset > 0);
+  const topicsAtEnd = starts.flatMap(({ topic, from }) => (from === 'latest' ? topic : []));
+  if (group !== undefined) {
+    return joinGroup(
+      context,
+      { group, topics, limits, starts: source.offsets, commitsStarts: known.size === 0 },
+      topicsAtEnd,
+    );
+  }
+  const skipsRecords = topicsAtEnd.length > 0 && source.offsets.some(({ offset }) => offset > 0);
   if (!source.isDone && source.progress.remaining === 0) {
     output.hint(
       `Waiting for new records.${skipsRecords ? ' Use --from-beginning to see the existing ones.' : ''} Press Ctrl-C to stop.`,
     );
   }
   return { source, skipsRecords, close: async () => undefined };
+}
+
+async function committedTopics({ client }: ClientSession, id: string): Promise<Set<string>> {
+  const read = async () => committedOffsets({ client, id, coordinator: await client.coordinator('group', id) });
+  return new Set((await client.retrying(read, OUTAGE_MAX_MS)).map(({ topic }) => topic));
 }
 
 async function startOf(session: ClientSession, topic: string, flags: SourceFlags): Promise<ReadOptions['from']> {
@@ -67,7 +88,11 @@ async function startOf(session: ClientSession, topic: string, flags: SourceFlags
 
 type Membership = Omit<GroupOptions, 'coordination' | 'onAssigned'>;
 
-async function joinGroup(context: Context, membership: Membership, startsAtEnd: boolean): Promise<OpenSource> {
+async function joinGroup(
+  context: Context,
+  membership: Membership,
+  topicsAtEnd: readonly string[],
+): Promise<OpenSource> {
   const { session, output } = context;
   // The member must outlive the broker whose address the user gave.
   const { brokers } = await session.client.retrying(() => session.client.metadata([]));
@@ -86,17 +111,22 @@ async function joinGroup(context: Context, membership: Membership, startsAtEnd: 
         },
       },
       coordination: connect(context, addresses),
-      onAssigned: assignmentReporter(output, membership, startsAtEnd),
+      onAssigned: assignmentReporter(output, membership, topicsAtEnd),
     },
   );
   return { source, skipsRecords: false, close: () => source.close().finally(fetching.close) };
 }
 
-function assignmentReporter(output: Output, { group }: Membership, startsAtEnd: boolean): GroupOptions['onAssigned'] {
+function assignmentReporter(
+  output: Output,
+  { group }: Membership,
+  topicsAtEnd: readonly string[],
+): GroupOptions['onAssigned'] {
   return (positions) => {
     if (positions.length === 0) return output.warn(`group ${quoted(group)} has assigned no partitions to this member.`);
     output.hint(`Reading ${listed(positions, (each) => `${partitionName(each)} from offset ${each.offset}`)}.`);
-    if (startsAtEnd && positions.some(({ offset, committedOffset }) => committedOffset === undefined && offset > 0)) {
+    const atEnd = positions.filter(({ topic }) => topicsAtEnd.includes(topic));
+    if (atEnd.some(({ offset, committedOffset }) => committedOffset === undefined && offset > 0)) {
       output.hint(
         wording`The group had no offsets, so it starts after the existing records. "${ottlaClient('groups', 'seek')}" moves it back.`,
       );

@@ -32,6 +32,8 @@ export interface GroupOptions {
   readonly limits: ReadLimits;
   /** Whether the member commits its offsets. Defaults to true. */
   readonly commits?: boolean;
+  /** Whether a partition without a committed offset has its start committed before anything is consumed. Defaults to true. */
+  readonly commitsStarts?: boolean;
   /** Defaults to the classic protocol with all assignors. */
   readonly protocol?: GroupProtocol;
   /** A client with its own connections, so that heartbeats do not wait behind fetches. The consumer closes it. */
@@ -46,6 +48,8 @@ export interface Position extends TopicPartition {
   /** The leader epoch of the record before `offset`, with which the next owner detects truncation (KIP-320). */
   leaderEpoch?: number;
   committedOffset: number | undefined;
+  /** The offset at which this member began. */
+  readonly startOffset: number;
 }
 
 /** The positions by partition name. Every rebalance creates a new map. */
@@ -133,7 +137,10 @@ export class GroupConsumer implements RecordSource {
 
   get #uncommitted(): Position[] {
     if (this.#options.commits === false) return [];
-    return [...this.#assignment.values()].filter(({ offset, committedOffset }) => offset !== committedOffset);
+    const { commitsStarts = true } = this.#options;
+    return [...this.#assignment.values()].filter(({ offset, committedOffset, startOffset }) =>
+      committedOffset === undefined ? commitsStarts || offset !== startOffset : offset !== committedOffset,
+    );
   }
 
   get #isFinished(): boolean {
@@ -179,9 +186,10 @@ export class GroupConsumer implements RecordSource {
     for (const partition of partitions) {
       const name = partitionName(partition);
       const [held, committedOffset] = [this.#assignment.get(name), committed.get(name)];
+      const offset = committedOffset ?? starts.get(name) ?? 0;
       // Progress that could not be committed still counts, unless someone else has moved the offset since.
       if (held !== undefined && held.committedOffset === committedOffset) assignment.set(name, held);
-      else assignment.set(name, { ...partition, committedOffset, offset: committedOffset ?? starts.get(name) ?? 0 });
+      else assignment.set(name, { ...partition, committedOffset, offset, startOffset: offset });
     }
     this.#options.onAssigned([...assignment.values()]);
     this.#assignment = assignment;

@@ -47,6 +47,22 @@ export async function expectSharing(bootstrap: () => string, name: string, leade
 export function groupScenarios(bootstrap: () => string): void {
   const { ok, assigned } = groupCommands(bootstrap);
 
+  test('a group that has offsets commits nothing that was not printed', async () => {
+    const committed = async () =>
+      JSON.parse(await ok('groups describe partial --json')).partitions.filter((each) => each.committedOffset > 0);
+    await ok('topics create partial --partitions 3');
+    await ok('produce partial --spread a b c');
+    await ok('produce unrelated d');
+    await ok('groups seek partial --topic partial --partition 0 --to earliest');
+    const first = await ok('consume partial --group partial --max 1');
+    expect(await committed()).toHaveLength(1);
+    // The group is new to this topic, so it waits for new records.
+    expect(await ok('consume unrelated --group partial --timeout 1s')).toBe('');
+    expect(await committed()).toHaveLength(1);
+    const rest = await ok('consume partial --group partial --max 2');
+    expect(linesOf(first + rest).sort()).toEqual(['a', 'b', 'c']);
+  });
+
   test('a member commits exactly what it has printed or filtered out, and leaves', async () => {
     await ok(`produce exact ${numbers(10).join(' ')}`);
     const consume = 'consume exact --group exact';
