@@ -41,8 +41,11 @@ export interface OpenSource {
 
 export async function openSource(context: Context, topics: readonly string[], flags: SourceFlags): Promise<OpenSource> {
   const { session, output } = context;
-  const { group, isolation, until, untilEnd } = flags;
-  const limits: ReadLimits = { isolation, follow: untilEnd !== true, untilMs: until };
+  const { group, isolation, since, until, untilEnd } = flags;
+  // A group would commit the records that a time range omits.
+  const selection =
+    group === undefined ? { sinceMs: since, describesBatches: until !== undefined } : { stopsAtLater: true };
+  const limits: ReadLimits = { isolation, follow: untilEnd !== true, untilMs: until, ...selection };
   const known = group === undefined ? new Set<string>() : await committedTopics(session, group);
   const starts: TopicStart[] = [];
   for (const topic of topics) {

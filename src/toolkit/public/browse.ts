@@ -92,7 +92,7 @@ export interface PageOptions extends RecordFilter {
   readonly cursor?: string | undefined;
   /** Starts with the record at this offset, in each partition, and continues with older ones. */
   readonly offset?: number | undefined;
-  /** Starts before each partition's first record that is later than this time. */
+  /** Selects the records up to this time, or with the order `oldest` those from this time on. */
   readonly timestamp?: number | undefined;
 }
 

@@ -16,11 +16,12 @@ import { batchesOf } from '../records/fetched-batches.ts';
 import { withPackageFailure } from '../request-errors.ts';
 import { BackwardScan } from './backward-scan.ts';
 import { ForwardScan } from './forward-scan.ts';
-import { RecordSearch } from './record-search.ts';
+import { RecordSearch, type SearchOptions } from './record-search.ts';
 import type { Scan, ScanRange } from './scan.ts';
 import type { TopicLog } from './topic-log.ts';
 
 export interface ScanOptions extends Pick<PageOptions, 'search' | 'filter' | 'columns' | 'decode' | 'order' | 'limit'> {
+  readonly isInTimeRange?: SearchOptions['isInTimeRange'];
   /**
    * Receives each record in order, and returns the size of the result so far. `scanBytes` is the memory that the scans
    * hold meanwhile.
@@ -54,8 +55,9 @@ const FIRST_FETCH_PARTITIONS = 64;
 export async function scanPartitions(
   log: TopicLog,
   ranges: readonly ScanRange[],
-  { search: text = '', filter, columns = [], decode = false, order, limit = LIMIT_DEFAULT, onRecord }: ScanOptions,
+  { isInTimeRange, onRecord, ...options }: ScanOptions,
 ): Promise<ScanResult> {
+  const { search: text = '', filter, columns = [], decode = false, order, limit = LIMIT_DEFAULT } = options;
   const { clock, onResultBytes } = log.session;
   const { name: topic, decoder, budget } = log;
   const kind = text === '' && filter === undefined ? 'page' : 'search';
@@ -67,7 +69,9 @@ export async function scanPartitions(
   const isSlowPerRecord = decode || filter !== undefined || columns.length > 0;
   const overdueMs = (): number => (isSlowPerRecord ? lateMs() - DECODING_GRACE_MS : -1);
   const searchOf = ({ partition }: Scan): RecordSearch | null =>
-    kind === 'page' ? null : new RecordSearch({ matcher, topic, partition, decodes: decode, overdueMs });
+    kind === 'page' && isInTimeRange === undefined
+      ? null
+      : new RecordSearch({ matcher, topic, partition, isInTimeRange, decodes: decode, overdueMs });
   const activeCount = Math.max(1, ranges.filter(({ startOffset, endOffset }) => startOffset < endOffset).length);
   const maxBytes = Math.max(
     WINDOW_BYTES.min,

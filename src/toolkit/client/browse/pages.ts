@@ -3,6 +3,7 @@
 import { quoted } from '../../../base/phrases.ts';
 import { runTimeSliced, type Steps } from '../../../base/steps.ts';
 import { timeSlices } from '../../../base/time-slices.ts';
+import * as header from '../../../wire/records/record-batch.ts';
 import type { JsonOutput } from '../../json/json-writer.ts';
 import type {
   BrowsedRecord,
@@ -20,6 +21,7 @@ import type { Input } from '../../public/operations.ts';
 import type { RecordData, RecordEncoding } from '../../public/records.ts';
 import type { LogRange } from '../admin/log-offsets.ts';
 import type { ClientSession } from '../client-session.ts';
+import { batchesOf } from '../records/fetched-batches.ts';
 import { RESULT_BYTES_MAX } from '../records/record-collection.ts';
 import { writeRecord } from '../records/record-to-json.ts';
 import { partitionError } from '../request-errors.ts';
@@ -171,7 +173,12 @@ async function readPage(
     return [{ partition, startOffset, endOffset, timestamp, ...side }];
   });
 
-  const { scans, ...failures } = await scanPartitions(log, unread, { ...options, onRecord });
+  const { timestamp: boundMs } = start;
+  const isInTimeRange =
+    boundMs === undefined
+      ? undefined
+      : (timestamp: number) => (isForward ? timestamp >= boundMs : timestamp <= boundMs);
+  const { scans, ...failures } = await scanPartitions(log, unread, { ...options, isInTimeRange, onRecord });
   for (const scan of scans) places.set(scan.partition, scan.remaining === 0 && !isForward ? AT_ZERO : placeAfter(scan));
 
   const remaining = sum(scans.map((scan) => (scan.isUnavailable ? 0 : scan.remaining)));
@@ -198,11 +205,20 @@ async function highestOffsets(
   ranges: ReadonlyMap<number, LogRange>,
   { offset = Number.POSITIVE_INFINITY, timestamp }: Start,
 ): Promise<[number, number][]> {
-  const later = timestamp === undefined ? null : await log.offsets([...ranges.keys()], timestamp + 1);
+  const found = timestamp === undefined ? null : await log.offsets([...ranges.keys()], timestamp + 1);
+  const later = found !== null && (await hasAppendTime(log, found)) ? found : null;
   return [...ranges].flatMap(([partition, { endOffset }]) => {
     const first = later === null ? -1 : later.get(partition);
     return first === undefined ? [] : [[partition, Math.min(endOffset, offset + 1, first < 0 ? endOffset : first)]];
   });
+}
+
+/** Only with the broker's own timestamps is it certain that no earlier record follows one of these offsets. */
+async function hasAppendTime(log: TopicLog, offsets: ReadonlyMap<number, number>): Promise<boolean> {
+  const sample = [...offsets].find(([, offset]) => offset >= 0);
+  const fetched = sample === undefined ? null : await log.fetch(...sample, { maxBytes: 1 });
+  const [batch] = fetched === null ? [] : batchesOf(fetched);
+  return batch !== undefined && header.timestampType(header.attributes(batch, 0)) === 'LogAppendTime';
 }
 
 /** Returns the offset at which the first forward page of each available partition starts. */

@@ -1,4 +1,4 @@
-/** Applies a text search and a filter to the batches of a scan, within the time limit of a call. */
+/** Applies a time range, a text search and a filter to the batches of a scan, within the time limit of a call. */
 import { quoted } from '../../../base/phrases.ts';
 import type { Steps } from '../../../base/steps.ts';
 import { isInternalTopic } from '../../../base/topic-name.ts';
@@ -13,6 +13,7 @@ export interface SearchOptions {
   readonly matcher: RecordMatcher;
   readonly topic: string;
   readonly partition: number;
+  readonly isInTimeRange?: ((timestamp: number) => boolean) | undefined;
   /** Whether the text is also searched for in decoded records. */
   readonly decodes: boolean;
   /**
@@ -76,8 +77,9 @@ export class RecordSearch {
     return { isCandidate, matches: (record) => this.matches(record, false) };
   }
 
-  matches(record: Record, mayStoreText = true): Steps<boolean> {
-    const { matcher, topic, partition } = this.#options;
-    return matcher.matches(scannedRecord(record, topic, partition), mayStoreText);
+  *matches(record: Record, mayStoreText = true): Steps<boolean> {
+    const { matcher, topic, partition, isInTimeRange } = this.#options;
+    if (isInTimeRange?.(Number(record.timestamp)) === false) return false;
+    return yield* matcher.matches(scannedRecord(record, topic, partition), mayStoreText);
   }
 }

@@ -1,7 +1,8 @@
-/** Reads several topics alternately, and optionally ends at a time. */
+/** Reads several topics alternately, optionally within a time range. */
 import type { RecordData } from '../../public/records.ts';
 import type { PartitionOffset } from '../admin/committed-offsets.ts';
 import type { ClientSession } from '../client-session.ts';
+import type { BatchRecord } from '../records/fetched-batches.ts';
 import { Reader, type ReadOptions } from '../records/reader.ts';
 import type { Delivery, RecordSource } from './record-source.ts';
 
@@ -10,8 +11,12 @@ export type TopicStart = Pick<ReadOptions, 'topic' | 'partitions' | 'awaitsParti
 export interface ReadLimits extends Pick<ReadOptions, 'isolation' | 'follow' | 'describesBatches' | 'reset'> {
   /** Receives the offsets that were deleted before they could be read. */
   readonly onDeleted?: (topic: string, range: { partition: number; offset: number; endOffset: number }) => void;
-  /** Each partition ends before its first record with this timestamp or a later one. Following ends at this time. */
+  /** Omits the records with an earlier timestamp. */
+  readonly sinceMs?: number | undefined;
+  /** Omits the records with this timestamp or a later one. Following ends at this time. */
   readonly untilMs?: number | undefined;
+  /** Ends each partition at the first record that `untilMs` omits, so that a commit cannot pass it. */
+  readonly stopsAtLater?: boolean;
   /** How long a partition may be unreadable. */
   readonly retryMs?: number;
 }
@@ -83,7 +88,7 @@ export class TopicsReader implements RecordSource {
     const scanned = Math.max(0, offsetSum(reader) - before);
     this.#scanned += scanned;
     this.#idlePollCount = scanned === 0 ? this.#idlePollCount + 1 : 0;
-    return { records: this.#beforeTime(topic, records) };
+    return { records: this.#inTimeRange(topic, records) };
   }
 
   get #isPastTime(): boolean {
@@ -113,15 +118,16 @@ export class TopicsReader implements RecordSource {
     }
   }
 
-  #beforeTime({ reader, stops }: Topic, records: RecordData[]): RecordData[] {
-    const { untilMs } = this.#limits;
-    if (untilMs === undefined) return records;
-    return records.filter(({ partition, offset, timestamp }) => {
-      if (timestamp >= untilMs && !stops.has(partition)) {
+  #inTimeRange({ reader, stops }: Topic, records: BatchRecord[]): RecordData[] {
+    const { sinceMs = Number.NEGATIVE_INFINITY, untilMs = Number.POSITIVE_INFINITY, stopsAtLater } = this.#limits;
+    return records.filter(({ partition, offset, timestamp, timestampType }) => {
+      // Only the broker's own timestamps are known to be in order.
+      const isEnd = timestamp >= untilMs && (stopsAtLater === true || timestampType === 'LogAppendTime');
+      if (isEnd && !stops.has(partition)) {
         stops.set(partition, offset);
         reader.stopReading(partition);
       }
-      return !stops.has(partition);
+      return !stops.has(partition) && timestamp >= sinceMs && timestamp < untilMs;
     });
   }
 }

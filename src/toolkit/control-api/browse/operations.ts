@@ -48,7 +48,7 @@ const pageFields = () => ({
   offset: optional(integer(0), 'Starts with the record at this offset.'),
   timestamp: optional(
     integer(0, Number.MAX_SAFE_INTEGER - 1),
-    "Starts before each partition's first record that is later than this time, or with order oldest at the first that is not earlier.",
+    'Selects the records up to this time, or with order oldest those from this time on.',
   ),
 });
 

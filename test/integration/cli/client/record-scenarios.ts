@@ -66,6 +66,19 @@ export function recordScenarios(bootstrap: () => string): void {
     expect(await sorted('consume timed --group timed -e')).toEqual(['3', '4']);
   });
 
+  test('a time range selects records whose timestamps are out of order, but a group stops at a later one', async () => {
+    await ok('topics create unordered');
+    const startMs = Date.now() - 60_000;
+    await produce(
+      'unordered',
+      [1, 4, 0, 5, 2, 3].map((value) => ({ value, timestamp: startMs + value })),
+    );
+    expect(await sorted(`consume unordered --until ${startMs + 3}`)).toEqual(['0', '1', '2']);
+    expect(await sorted(`consume unordered -e --since ${startMs + 3}`)).toEqual(['3', '4', '5']);
+    expect(await ok(`consume unordered --group unordered --until ${startMs + 3}`)).toBe('1\n');
+    expect(await ok(`consume unordered --group unordered -e --since ${startMs + 3}`)).toBe('4\n0\n5\n2\n3\n');
+  });
+
   test('--max counts matches, and a search explains its failures', async () => {
     await ok('produce totals {"total":5} {} {"total":20} {"total":30} {"total":40}');
     expect(await cli('consume totals -e --filter value.total>10 --max 2')).toMatchObject({

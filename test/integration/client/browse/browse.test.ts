@@ -51,6 +51,24 @@ describe('a page', () => {
     expect(await all({ topic, offset: Number.MAX_SAFE_INTEGER, timestamp: Date.now() })).toHaveLength(30);
   });
 
+  it('selects by time if the timestamps are out of order', async () => {
+    const topic = 'unordered';
+    await kafka.produce(
+      topic,
+      [1, 4, 0, 5, 2, 3].map((value) => ({ value, timestamp: START_MS + value })),
+    );
+    expect(valuesOf(await all({ topic, timestamp: START_MS + 2, limit: 1 }))).toEqual(['2', '0', '1']);
+    expect(valuesOf(await all({ topic, timestamp: START_MS + 3, order: 'oldest', limit: 1 }))).toEqual(['4', '5', '3']);
+    expect(valuesOf(await all({ topic, timestamp: START_MS + 2, filter: 'value > 0' }))).toEqual(['2', '1']);
+  });
+
+  it('does not scan the later records of a topic with LogAppendTime', async () => {
+    const topic = 'appended';
+    await kafka.createTopic(topic, { configs: { 'message.timestamp.type': 'LogAppendTime' } });
+    const [{ timestamp }] = await kafka.produce(topic, numbered(5));
+    expect(await run('browseRecords', { topic, timestamp: timestamp - 1 })).toMatchObject({ records: [], scanned: 0 });
+  });
+
   it('is not shifted by new records, and ends at a log start that has moved', async () => {
     const topic = await filled('moving', 20);
     const { cursor } = await run('browseRecords', { topic, limit: 5 });
