@@ -8,7 +8,6 @@ import type { CopyStep } from '../../public/copy.ts';
 import { invalid, TestkitError } from '../../public/errors.ts';
 import type { Input } from '../../public/operations.ts';
 import type { RecordData } from '../../public/records.ts';
-import { listed } from '../admin/phrases.ts';
 import type { ClientSession } from '../client-session.ts';
 import { RecordMatcher } from '../filter/record-matcher.ts';
 import { CLIENT_PARTITIONERS, partitionersThatFit } from '../records/partitioner.ts';
@@ -166,11 +165,8 @@ function isUnread({ offset, endOffset }: UnreadRange): boolean {
 function withProgress(error: unknown, topic: string, progress: CopyProgress): unknown {
   const { copied, ranges } = progress;
   if (!(error instanceof TestkitError) || copied === 0) return error;
-  const places = listed(
-    ranges.filter(isUnread),
-    ({ partition, offset }) => `partition ${partition} from offset ${offset}`,
-  );
-  const message = `${error.message} Earlier writes had copied ${counted(copied, 'record')}. Still to copy: ${places}.`;
+  const places = ranges.filter(isUnread).map(({ partition, offset }) => `partition ${partition} from offset ${offset}`);
+  const message = `${error.message} Earlier writes had copied ${counted(copied, 'record')}. Still to copy: ${places.join(', ')}.`;
   return new TestkitError(error.code, [message, ...copyNotes(topic, progress)].join(' '), {
     cause: error,
     ...(error.kafkaError === null ? {} : { kafkaError: error.kafkaError }),

@@ -1,15 +1,24 @@
 /** Writes the copies of records to the target topic. */
 import { counted, quoted } from '../../../base/phrases.ts';
+import { runTimeSliced } from '../../../base/steps.ts';
+import { timeSlices } from '../../../base/time-slices.ts';
 import type { CopyOptions } from '../../public/copy.ts';
 import { TestkitError } from '../../public/errors.ts';
 import type { RecordData } from '../../public/records.ts';
 import type { ClientSession } from '../client-session.ts';
+import { checkRecords } from '../records/batch-plan.ts';
 import type { EncodedRecord } from '../records/encoded-record.ts';
 import { recordSize } from '../records/fetched-batches.ts';
 import { IdleProducers } from '../records/idle-producers.ts';
 import { partitionOf } from '../records/partitioner.ts';
 import { Producer } from '../records/producer.ts';
-import { createTarget, type TargetTopic, targetTopics } from '../records/target-topics.ts';
+import {
+  createTarget,
+  previewTarget,
+  type TargetPreview,
+  type TargetTopic,
+  targetTopics,
+} from '../records/target-topics.ts';
 
 interface Source {
   readonly partitionCount: number;
@@ -25,6 +34,8 @@ export class CopyWriter {
   readonly #source: Source;
   readonly #idle = new IdleProducers();
   #target: TargetTopic | undefined;
+  /** Only a dry run has this. */
+  #preview: TargetPreview | undefined;
 
   constructor(session: ClientSession, options: CopyOptions, source: Source) {
     this.#session = { idleProducers: () => this.#idle, ...session };
@@ -33,24 +44,44 @@ export class CopyWriter {
   }
 
   async write(records: readonly RecordData[]): Promise<void> {
-    const { to, keepPartitions, keepTimestamps, partitioner, dryRun } = this.#options;
     if (records.length === 0) return;
-    if (dryRun === true) {
-      // A dry run creates no topic, so it can check only one that exists.
-      this.partitionCount ??= (await this.#session.client.topic(to).catch(() => null))?.partitions.length;
-      if (this.partitionCount !== undefined) this.#assertPartitions(this.partitionCount);
-      return;
+    const session = this.#session;
+    const { to, partitioner, dryRun } = this.#options;
+    if (dryRun === true) this.#preview ??= await previewTarget(session, to);
+    const { metadata, batchBytesMax } = this.#preview ?? (await this.#findTarget());
+    // A topic that a dry run has not created has no partitions.
+    if (metadata.partitions.length > 0) {
+      this.partitionCount = metadata.partitions.length;
+      this.#assertPartitions(this.partitionCount);
     }
+
+    const copies = this.#copiesOf(records, this.partitionCount ?? 1);
+    // Such a record may have fitted its topic only because its batch was compressed.
+    const hasLarge = records.some((record) => recordSize(record) > (batchBytesMax ?? 1024 * 1024) / 2);
+    const compression = hasLarge ? 'gzip' : 'none';
+    const nameOf = (index: number): string =>
+      `offset ${records[index]!.offset} of partition ${records[index]!.partition}`;
+    if (this.#preview === undefined) {
+      await new Producer(session, { compression, partitioner }).sendAll([{ topic: to, records: copies, nameOf }]);
+    } else {
+      const checks = checkRecords(this.#preview, copies, { compression, nameOf, nowMs: session.clock.nowMs() });
+      await runTimeSliced(checks, timeSlices(session));
+    }
+  }
+
+  async #findTarget(): Promise<TargetTopic> {
+    const { to, keepPartitions } = this.#options;
     if (this.#target === undefined && keepPartitions === true)
       await createTarget(this.#session, to, this.#source.partitionCount);
     this.#target ??= (await targetTopics(this.#session, [to]))[0]!;
-    const { metadata, batchBytesMax } = this.#target;
-    const count = metadata.partitions.length;
-    this.partitionCount = count;
-    this.#assertPartitions(count);
+    return this.#target;
+  }
+
+  #copiesOf(records: readonly RecordData[], count: number): EncodedRecord[] {
+    const { keepPartitions, keepTimestamps, partitioner } = this.#options;
     // Records without a key stay together, which keeps their order.
     const keepsKeyless = partitioner !== 'random' && partitionOf(null, count, partitioner) === null;
-    const copies = records.map(
+    return records.map(
       ({ key, value, rawHeaders, partition, timestamp, exactTimestamp }): EncodedRecord => ({
         key,
         value,
@@ -59,13 +90,6 @@ export class CopyWriter {
         ...(keepTimestamps === true && timestamp >= 0 ? { timestamp: exactTimestamp ?? timestamp } : {}),
       }),
     );
-    // Such a record may have fitted its topic only because its batch was compressed.
-    const hasLarge = records.some((record) => recordSize(record) > (batchBytesMax ?? 1024 * 1024) / 2);
-    const nameOf = (index: number): string =>
-      `offset ${records[index]!.offset} of partition ${records[index]!.partition}`;
-    await new Producer(this.#session, { compression: hasLarge ? 'gzip' : 'none', partitioner }).sendAll([
-      { topic: to, records: copies, nameOf },
-    ]);
   }
 
   #assertPartitions(count: number): void {

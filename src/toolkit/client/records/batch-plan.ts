@@ -9,7 +9,7 @@ import type { Partitioner } from '../../public/schemas.ts';
 import { compressedBatch } from './compressed-batch.ts';
 import type { EncodedRecord } from './encoded-record.ts';
 import { partitionOf } from './partitioner.ts';
-import { type TargetTopic, unknownPartition } from './target-topics.ts';
+import { type TargetPreview, type TargetTopic, unknownPartition } from './target-topics.ts';
 
 export interface PlannedBatch {
   /** The positions of the batch's records in the input. */
@@ -30,6 +30,8 @@ export interface PlanOptions {
    */
   readonly nextPartition: (() => number) | null;
 }
+
+type RecordChecks = Pick<PlanOptions, 'nameOf' | 'compression'>;
 
 const BATCH_BYTES = 1024 * 1024;
 /** A batch is built without a pause, and tiny headers cost far more time than their bytes suggest. */
@@ -59,8 +61,11 @@ export function* planBatches(
       nextPartition?.() ??
       0;
     const contentBytes = contentSize(record);
-    assertAccepted(topic, { record, partition }, nameOf, index);
-    const plainBytes = RECORD_BATCH_OVERHEAD + withLength(PREFIX_BYTES.first + contentBytes);
+    if (partition >= partitionCount) {
+      throw refusal(nameOf(index), unknownPartition(topic.metadata, partition), 'UNKNOWN_TOPIC_OR_PARTITION');
+    }
+    assertKeyed(topic, record, nameOf, index);
+    const plainBytes = loneBatchSize(contentBytes);
     if (plainBytes > (topic.batchBytesMax ?? plainBytes))
       yield* assertFitsCompressed(topic, { record, index, plainBytes }, options);
     const bytes = withLength(PREFIX_BYTES.max + contentBytes);
@@ -89,15 +94,38 @@ export function recordInput({ key, value, headers, timestamp }: EncodedRecord, n
   };
 }
 
-function assertAccepted(
-  { name, metadata, isCompacted }: TargetTopic,
-  { record, partition }: { record: EncodedRecord; partition: number },
+/** Throws for the first record that `planBatches` or the broker would refuse, whichever partition it went to. */
+export function* checkRecords(
+  topic: TargetPreview,
+  records: readonly EncodedRecord[],
+  options: RecordChecks & { readonly nowMs: number },
+): Steps<void> {
+  const { nameOf, nowMs } = options;
+  for (const [index, record] of records.entries()) {
+    assertKeyed(topic, record, nameOf, index);
+    const plainBytes = loneBatchSize(contentSize(record));
+    if (plainBytes > (topic.batchBytesMax ?? plainBytes))
+      yield* assertFitsCompressed(topic, { record, index, plainBytes }, options);
+    const aheadMs = Number(record.timestamp ?? nowMs) - nowMs;
+    const side = aheadMs < 0 ? 'before' : 'after';
+    if (Math.abs(aheadMs) > topic.marginsMs[side]) {
+      const problem = `Its timestamp is further from now than message.timestamp.${side}.max.ms of topic ${quoted(topic.name)} allows.`;
+      throw refusal(nameOf(index), `${problem} Raise that setting, or use the current time.`, 'INVALID_TIMESTAMP');
+    }
+    if ((index + 1) % CHEAP_ITEMS_PER_STEP === 0 || record.headers.length > CHEAP_ITEMS_PER_STEP) yield;
+  }
+}
+
+function loneBatchSize(contentBytes: number): number {
+  return RECORD_BATCH_OVERHEAD + withLength(PREFIX_BYTES.first + contentBytes);
+}
+
+function assertKeyed(
+  { name, isCompacted }: TargetTopic,
+  record: EncodedRecord,
   nameOf: (index: number) => string,
   index: number,
 ): void {
-  if (partition >= metadata.partitions.length) {
-    throw refusal(nameOf(index), unknownPartition(metadata, partition), 'UNKNOWN_TOPIC_OR_PARTITION');
-  }
   if (isCompacted && record.key === null) {
     throw refusal(nameOf(index), `Topic ${quoted(name)} is compacted, so every record needs a key.`, 'INVALID_RECORD');
   }
@@ -107,7 +135,7 @@ function assertAccepted(
 function* assertFitsCompressed(
   { name, batchBytesMax }: TargetTopic,
   { record, index, plainBytes }: { record: EncodedRecord; index: number; plainBytes: number },
-  { compression, nameOf }: PlanOptions,
+  { compression, nameOf }: RecordChecks,
 ): Steps<void> {
   let bytes = plainBytes;
   if (compression !== 'none') {

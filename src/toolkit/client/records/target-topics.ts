@@ -20,6 +20,22 @@ export interface TargetTopic {
   readonly isCompacted: boolean;
 }
 
+export interface TargetPreview extends TargetTopic {
+  /** How far a record's timestamp may be from the current time. */
+  readonly marginsMs: { readonly before: number; readonly after: number };
+}
+
+type SettingOf = (key: keyof typeof BROKER_DEFAULTS) => string | null | undefined;
+
+/** The topic settings that can refuse a record, each with the broker setting that is its default. */
+const BROKER_DEFAULTS = {
+  'max.message.bytes': 'message.max.bytes',
+  'cleanup.policy': 'log.cleanup.policy',
+  'message.timestamp.type': 'log.message.timestamp.type',
+  'message.timestamp.before.max.ms': 'log.message.timestamp.before.max.ms',
+  'message.timestamp.after.max.ms': 'log.message.timestamp.after.max.ms',
+} as const;
+const MISSING_ERRORS = ['UNKNOWN_TOPIC_OR_PARTITION', 'LEADER_NOT_AVAILABLE'];
 const RESOURCE_TYPES = { topic: 2, broker: 4 } as const;
 const AUTO_CREATE = 'auto.create.topics.enable';
 /** Apache Kafka reports a topic as unknown while it creates the topic. */
@@ -33,23 +49,52 @@ export function unknownPartition({ name, partitions }: TopicMetadata, partition:
 
 /** Returns the topics in the order of `names`. The broker creates missing topics if its settings allow that. */
 export async function targetTopics(session: ClientSession, names: readonly string[]): Promise<TargetTopic[]> {
-  for (const name of names) {
-    assertTopicName(name);
-    if (!isInternalTopic(name)) continue;
-    throw new TestkitError('OTTLA_INVALID_ARGUMENT', `Topic ${quoted(name)} is internal. Only brokers write to it.`);
-  }
+  for (const name of names) assertWritable(name);
   await session.waitForSafePlacement?.({ newTopics: names });
   const topics = await existingTopics(session, names);
   const settings = await settingsOf(session, 'topic', names, ['max.message.bytes', 'cleanup.policy']);
-  return names.map((name) => {
-    const limit = settings.get(name)?.get('max.message.bytes');
-    return {
-      name,
-      metadata: topics.get(name)!,
-      batchBytesMax: typeof limit === 'string' ? Number(limit) : null,
-      isCompacted: settings.get(name)?.get('cleanup.policy')?.includes('compact') === true,
-    };
-  });
+  return names.map((name) => targetOf(name, topics.get(name)!, (key) => settings.get(name)?.get(key)));
+}
+
+/** Like `targetTopics`, but creates nothing. A missing topic has the broker's defaults and no partitions. */
+export async function previewTarget(session: ClientSession, name: string): Promise<TargetPreview> {
+  assertWritable(name);
+  const { client } = session;
+  const { topics, brokers } = await client.retrying(() => client.metadata([name]));
+  const metadata = topics[0]!;
+  const nodeId = brokers[0]?.nodeId;
+  const isMissing = MISSING_ERRORS.includes(errorName(metadata.errorCode));
+  if (!isMissing) assertSuccess(`write to topic ${quoted(name)}`, metadata);
+  else if (await isAutoCreationOff(session, nodeId)) throw await notCreated(session, name, `${AUTO_CREATE} is false`);
+
+  const [settings] = isMissing
+    ? (await settingsOf(session, 'broker', [String(nodeId)], Object.values(BROKER_DEFAULTS))).values()
+    : (await settingsOf(session, 'topic', [name], Object.keys(BROKER_DEFAULTS))).values();
+  const settingOf: SettingOf = (key) => settings?.get(isMissing ? BROKER_DEFAULTS[key] : key);
+  const isCreateTime = settingOf('message.timestamp.type') === 'CreateTime';
+  const marginMs = (side: 'before' | 'after'): number =>
+    Number((isCreateTime ? settingOf(`message.timestamp.${side}.max.ms`) : null) ?? Number.POSITIVE_INFINITY);
+  return {
+    ...targetOf(name, metadata, settingOf),
+    marginsMs: { before: marginMs('before'), after: marginMs('after') },
+  };
+}
+
+function targetOf(name: string, metadata: TopicMetadata, settingOf: SettingOf): TargetTopic {
+  const limit = settingOf('max.message.bytes');
+  const isCompacted = settingOf('cleanup.policy')?.includes('compact') === true;
+  return { name, metadata, batchBytesMax: typeof limit === 'string' ? Number(limit) : null, isCompacted };
+}
+
+function assertWritable(name: string): void {
+  assertTopicName(name);
+  if (!isInternalTopic(name)) return;
+  throw new TestkitError('OTTLA_INVALID_ARGUMENT', `Topic ${quoted(name)} is internal. Only brokers write to it.`);
+}
+
+async function notCreated({ client }: ClientSession, name: string, cause: string): Promise<TestkitError> {
+  const message = `${(await client.unknownTopic(name)).message} ${cause}, so create the topic first.`;
+  return new TestkitError('OTTLA_NOT_FOUND', message, { kafkaError: 'UNKNOWN_TOPIC_OR_PARTITION' });
 }
 
 /** Creates a missing topic with a given partition count, but only if the broker would create it for a write. */
@@ -71,14 +116,13 @@ async function existingTopics(session: ClientSession, names: readonly string[]) 
     const missing = topics.find((topic) => topic.errorCode !== 0);
     if (missing === undefined) return new Map(topics.map((topic) => [topic.name, topic]));
     const name = missing.name ?? '';
-    if (!['UNKNOWN_TOPIC_OR_PARTITION', 'LEADER_NOT_AVAILABLE'].includes(errorName(missing.errorCode))) {
+    if (!MISSING_ERRORS.includes(errorName(missing.errorCode))) {
       assertSuccess(`write to topic ${quoted(name)}`, missing);
     }
     const isOff = await isAutoCreationOff(session, brokers[0]?.nodeId);
     if (isOff || clock.monotonicMs() >= deadlineMs) {
       const cause = isOff ? `${AUTO_CREATE} is false` : 'The broker did not create it automatically';
-      const message = `${(await client.unknownTopic(name)).message} ${cause}, so create the topic first.`;
-      throw new TestkitError('OTTLA_NOT_FOUND', message, { kafkaError: 'UNKNOWN_TOPIC_OR_PARTITION' });
+      throw await notCreated(session, name, cause);
     }
     await pause(session, CREATION_POLL_MS);
   }

@@ -1,5 +1,6 @@
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { Broker, type Cluster } from '../../../../src/index.ts';
+import { startTestkit } from '../../../support/clusters/front-ends.ts';
 import { call } from '../../control-api/http/http-client.ts';
 import { transactionalProducer } from '../browse/browser.ts';
 
@@ -88,6 +89,43 @@ it('says where to continue after a record that the target refuses', async () => 
   await expect(kafka.copyRecords('mixed', { to: 'compacted' })).rejects.toThrow(
     /offset 5000 of partition 0.*copied 5000 records\. Still to copy: partition 0 from offset 5000/i,
   );
+});
+
+it('names the offset of every partition that is left', async () => {
+  await kafka.createTopic('wide', { partitions: 12 });
+  await kafka.createTopic('wide-copy', { configs: { 'cleanup.policy': 'compact' } });
+  const recordOf = (_, index) => ({ key: index < 5000 ? index : null, value: '', partition: index % 12 });
+  await kafka.produce(
+    'wide',
+    Array.from({ length: 5012 }, recordOf).map((record, index) => ({ ...record, timestamp: START + index })),
+  );
+  const { message } = await kafka.copyRecords('wide', { to: 'wide-copy' }).catch((error) => error);
+  expect(message.match(/partition \d+ from offset \d+/g)).toHaveLength(12);
+});
+
+it.each([
+  ['keyless', { 'cleanup.policy': 'compact' }, /needs a key/],
+  ['small', { 'max.message.bytes': 70 }, /max.message.bytes/],
+  ['recent', { 'message.timestamp.before.max.ms': 1000 }, /timestamp/i],
+])('foresees in a dry run that the target refuses a record: %s', async (to, configs, message) => {
+  await kafka.createTopic(to, { configs });
+  await kafka.produce(`for-${to}`, [{ value: 'a value of some length', timestamp: START }]);
+  for (const dryRun of [true, false]) {
+    await expect(kafka.copyRecords(`for-${to}`, { to, keepTimestamps: true, dryRun })).rejects.toThrow(message);
+  }
+});
+
+it('foresees in a dry run what happens to a target that does not exist', async () => {
+  const copy = (broker, to) => broker.copyRecords('source', { to, dryRun: true });
+  const start = (config) =>
+    startTestkit('broker', { config, topics: [{ name: 'source', configs: { 'cleanup.policy': 'delete' } }] });
+  const compacting = await start({ 'log.cleanup.policy': 'compact' });
+  const strict = await start({ 'auto.create.topics.enable': false });
+  for (const broker of [compacting, strict]) await broker.produce('source', [{ value: 'v' }]);
+  await expect(copy(compacting, 'new')).rejects.toThrow(/needs a key/);
+  await expect(copy(strict, 'new')).rejects.toThrow(/create the topic first/);
+  await expect(copy(compacting, '__consumer_offsets')).rejects.toThrow(/internal/);
+  await expect(compacting.topic('new')).rejects.toMatchObject({ code: 'OTTLA_NOT_FOUND' });
 });
 
 it.each([
