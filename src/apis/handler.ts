@@ -52,6 +52,8 @@ export interface Handler<Req extends MessageSchema, Res extends MessageSchema> {
    * old librdkafka releases require versions 0-2 to be advertised.
    */
   readonly advertised?: VersionRange;
+  /** Sees an authorized request when it arrives, because a fault may delay or replace the call of `handle`. */
+  received?(request: ValueOf<Req>, context: RequestContext): void;
   /** Returns null if the client expects no response (acks=0). */
   handle(request: ValueOf<Req>, context: RequestContext): InputOf<Res> | null | Promise<InputOf<Res> | null>;
   /**

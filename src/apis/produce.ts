@@ -20,7 +20,7 @@
  * A request with acks=0 has no response, so an error is reported by closing the connection.
  */
 
-import { rewindsWholeRequest } from '../base/client-traits.ts';
+import { resendsInNewEpoch, rewindsWholeRequest } from '../base/client-traits.ts';
 import { mayReportItem } from '../base/event-allowance.ts';
 import { type AppendEntry, type Deferral, type EntryResult, failedEntry } from '../replication/append-records.ts';
 import type { HostedPartitions } from '../replication/hosted-partitions.ts';
@@ -36,7 +36,7 @@ import type { ClientQuotas } from './pipeline/client-quotas.ts';
 import { type Appended, OrderedAppends } from './produce/ordered-appends.ts';
 import { ProduceOrder, type ProduceOrderServices } from './produce/produce-order.ts';
 import { RejectedBatches } from './produce/rejected-batches.ts';
-import { type Admit, rejectUnadmitted } from './produce/whole-request-rewind.ts';
+import { type Admit, isIdempotentBatch, rejectUnadmitted } from './produce/whole-request-rewind.ts';
 import type { ClientHabits } from './shared/client-habits.ts';
 import { CurrentLeaders } from './shared/current-leader.ts';
 import type { MetadataView } from './shared/metadata-view.ts';
@@ -46,7 +46,7 @@ export interface ProduceServices extends ProduceOrderServices {
   readonly admit?: Admit;
   /** Called for each batch that fails, so that the failure can be logged. */
   readonly onBatchRejected?: (batch: RejectedBatch, context: RequestContext) => void;
-  readonly partitions: Pick<HostedPartitions, 'append'>;
+  readonly partitions: Pick<HostedPartitions, 'append' | 'writesBriefly'>;
   readonly metadata: MetadataView;
   readonly blockedReaders?: Pick<BlockedReaderWatch, 'appended'>;
   readonly habits?: Pick<ClientHabits, 'produced'>;
@@ -82,13 +82,17 @@ export function produceHandler(services: ProduceServices): Handler<typeof produc
     ],
     advertised: { min: 0, max: 13 },
 
+    received({ topicData }, { connection }) {
+      const isIdempotent = isIdempotentBatch(topicData[0]?.partitionData[0]?.records ?? null);
+      connection.resendsInNewEpoch ||= resendsInNewEpoch(connection.clientSoftwareName, { isIdempotent });
+    },
+
     handle(received, context) {
       if (received.transactionalId === null && hasTransactionalBatch(received)) {
         throw new KafkaError('TRANSACTIONAL_ID_AUTHORIZATION_FAILED');
       }
 
       const { connection } = context;
-      connection.producesWithoutAcks = received.acks === 0;
       const request = withoutRepeats(received, context.apiVersion);
       const entries = entriesOf(request, context, services.metadata);
       if (entries.refused !== null) {
@@ -108,7 +112,10 @@ export function produceHandler(services: ProduceServices): Handler<typeof produc
       };
 
       const appended = order.append(request, context, entries.known);
-      return appended instanceof Promise ? appended.then(waitForAcks) : waitForAcks(appended);
+      if (appended instanceof Promise) return appended.then(waitForAcks);
+      if (connection.resendsInNewEpoch)
+        connection.isWriteBrief = entries.known.every((entry) => services.partitions.writesBriefly(entry));
+      return waitForAcks(appended);
     },
 
     failed(request, error, message) {

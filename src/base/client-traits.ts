@@ -66,7 +66,15 @@ export function exposesFetches(fetch: ClientRequest, sessionId: number): boolean
 
 /** librdkafka leaves a missing topic out of the subscription in its JoinGroup request. */
 export function omitsMissingTopics(softwareName: string): boolean {
-  return /rdkafka|confluent/i.test(softwareName);
+  return isLibrdkafka(softwareName);
+}
+
+/**
+ * If a record times out, librdkafka's idempotent producer sends its later batches again in a new epoch. A broker cannot
+ * recognize those as duplicates.
+ */
+export function resendsInNewEpoch(softwareName: string, batch: { readonly isIdempotent: boolean }): boolean {
+  return batch.isIdempotent && isLibrdkafka(softwareName);
 }
 
 /** The libraries with a call that gives up when Metadata reports an error for a topic that is being created. */
@@ -96,6 +104,10 @@ export function joinsLikeKafkajs(joinGroup: ClientRequest): boolean {
 /** kafka-go's Reader sets the same size limit for the response and for its only partition. */
 export function fetchesLikeKafkaGo(fetch: Pick<ClientRequest, 'apiVersion'>, hasEqualSizeLimits: boolean): boolean {
   return fetch.apiVersion === KAFKA_GO.readerFetch && hasEqualSizeLimits;
+}
+
+function isLibrdkafka(softwareName: string): boolean {
+  return /rdkafka|confluent/i.test(softwareName);
 }
 
 function isUnnamed({ connection }: ClientRequest): boolean {

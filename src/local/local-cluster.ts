@@ -226,9 +226,10 @@ export class LocalCluster implements BrokerControl {
   async #stop(): Promise<void> {
     this.#stopped.abort(new TestkitError('OTTLA_NOT_RUNNING', 'The cluster has been stopped.'));
     const members = [...this.#members.values()];
+    for (const { broker } of members) broker.node?.refuseWrites();
     await Promise.all(members.map(({ broker }) => broker.change('heal')));
     const nodes = members.flatMap(({ broker }) => broker.node ?? []);
-    await Promise.all(nodes.map((node) => node.removeDeadMembers()));
+    await Promise.all(nodes.map((node) => node.prepareToLeave((nodeId) => this.stateOf(nodeId) === 'running')));
     // All brokers complete their controlled shutdown before any node stops, because a controlled shutdown needs the
     // controller quorum.
     await Promise.all(nodes.map((node) => node.leaveCluster()));

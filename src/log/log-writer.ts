@@ -160,6 +160,13 @@ export class LogWriter {
     return this.#inFlight !== null && (this.#queue.length > 1 || (this.#open?.size ?? 0) > LAGGING_BYTES);
   }
 
+  /** Any limit on unsynced records counts, because a later append can make a queued write reach it. */
+  get writesBriefly(): boolean {
+    const { flushMessages, flushMs } = this.#flushPolicy;
+    const maySync = flushMessages < Number.MAX_SAFE_INTEGER || flushMs <= 0;
+    return !maySync && this.#pauseCause === null && !this.#environment.writes.isDelayed;
+  }
+
   /**
    * Sets the flush policy. A new `flush.ms` also applies to records that are already unsynced, and their flush interval
    * starts at this call.

@@ -135,6 +135,11 @@ export class PartitionLog {
     return this.#state.writer.isLagging;
   }
 
+  /** Whether an append's `written` promise waits for no sync, no free space and no simulated slow disk. */
+  get writesBriefly(): boolean {
+    return this.#state.writer.writesBriefly;
+  }
+
   /** The exclusive end of the synced records, which is the recovery point. */
   get flushedEndOffset(): Offset {
     return this.#state.writer.flushedEndOffset;

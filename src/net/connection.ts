@@ -5,11 +5,13 @@
  *
  * Invariants:
  * - Requests are handled one at a time, except that consecutive Produce requests are pipelined. Each Produce request is
- *   dispatched, which appends its records, before the next frame is examined. The number, the total size and the age of
- *   the pipelined requests are limited.
+ *   dispatched, which appends its records, before the next frame is examined. The number and the total size of the
+ *   pipelined requests are limited.
+ * - If the client `resendsInNewEpoch`, no request is dispatched behind one that may wait long, and the requests that
+ *   are queued behind that one are dropped if the client closes its side. The client sends them again.
  * - Backpressure: nothing is dispatched while the socket holds responses that the client has not read, and input beyond
  *   READ_AHEAD_BYTES stays in the kernel.
- * - Complete frames are handled even if the client closes its side right after sending them, as an acks=0 producer does
+ * - Otherwise, complete frames are handled even if the client closes its side right after sending them, as an acks=0 producer does
  *   when it exits.
  * - A connection handles only a few requests per event-loop iteration, and all connections share a time budget. A
  *   connection that finds the budget spent runs first in the next iteration.
@@ -47,11 +49,6 @@ const SLICE_REQUESTS_MAX = 32;
 const SLICE_MS = 2;
 const PIPELINED_REQUESTS_MAX = 256;
 const PIPELINED_BYTES_MAX = 32 * 1024 * 1024;
-/**
- * No request joins a pipeline whose oldest request has waited this long. If that request times out, librdkafka sends the
- * later batches again in a new epoch, which would duplicate those that were appended. Apache Kafka would not have read them.
- */
-const PIPELINE_AGE_MS_MAX = 250;
 const LOGIN_TIMEOUT_MS = 30_000;
 /**
  * How long the socket stays open after a last response, such as that to a failed login, so that the client can close
@@ -64,8 +61,8 @@ interface Pending {
   /** The request memory that is reserved until the handler completes. */
   readonly reservedBytes: number;
   readonly isProduce: boolean;
-  /** When the request was dispatched, on the monotonic clock. */
-  readonly sinceMs: number;
+  /** Whether the handler found that the request waits only for a write that needs no sync and no other broker. */
+  readonly isBrief: boolean;
   readonly times: SocketTimes | null;
   /** Undefined until the handler completes. */
   reply: Reply | undefined;
@@ -212,11 +209,8 @@ export class Connection implements SlowReader {
       this.#http.drain();
       return;
     }
-    this.#draining = true;
-    this.#nextFrame = null;
     this.#yielding = false;
-    this.#awaitsMemory = false;
-    this.#releaseReserved();
+    this.#dropQueuedRequests();
     this.#endThrottle();
     this.#endLingering();
     if (!this.#socketGone) this.#socket.pause();
@@ -236,6 +230,13 @@ export class Connection implements SlowReader {
   destroy(): void {
     this.#close();
     if (!this.#socketGone) this.#socket.destroy();
+  }
+
+  #dropQueuedRequests(): void {
+    this.#draining = true;
+    this.#nextFrame = null;
+    this.#awaitsMemory = false;
+    this.#releaseReserved();
   }
 
   #report(line: string, event: BrokerEvent): void {
@@ -334,6 +335,10 @@ export class Connection implements SlowReader {
           this.#waitingSinceMs = this.#lastActiveMs;
         }
 
+        if (this.#inputEnded && this.#isPipelineBlocked()) {
+          this.#dropQueuedRequests();
+          break;
+        }
         if (!this.#reserveMemory() || this.#nextFrame === null) break;
         if (!this.#mayDispatch(this.#nextFrame)) {
           this.peer.hasQueuedRequest = true;
@@ -357,6 +362,7 @@ export class Connection implements SlowReader {
           isCorked = true;
           this.#socket.cork();
         }
+        this.peer.isWriteBrief &&= false;
         this.#handle(frame);
       }
     } catch (error) {
@@ -435,14 +441,14 @@ export class Connection implements SlowReader {
       this.#pending[this.#pending.length - 1]!.isProduce &&
       this.#pending.length < PIPELINED_REQUESTS_MAX &&
       this.#pendingBytes + frame.length <= PIPELINED_BYTES_MAX &&
-      !this.#isPipelineTooOld()
+      !this.#isPipelineBlocked()
     );
   }
 
-  /** A producer with acks=0 resends nothing. It gets no duplicates, and would lose the requests that wait at a stop. */
-  #isPipelineTooOld(): boolean {
-    if (this.peer.producesWithoutAcks === true) return false;
-    return this.#clock.monotonicMs() - this.#pending[0]!.sinceMs >= PIPELINE_AGE_MS_MAX;
+  /** Nothing joins a request that blocks the pipeline, so only the last one can. */
+  #isPipelineBlocked(): boolean {
+    const last = this.#pending.at(-1);
+    return this.peer.resendsInNewEpoch === true && last?.isProduce === true && !last.isBrief;
   }
 
   #handle(frame: Buffer): void {
@@ -467,7 +473,7 @@ export class Connection implements SlowReader {
     if (!(reply instanceof Promise)) {
       if (reservedBytes > 0) this.#memory.releaseRequest(reservedBytes);
       if (this.#pending.length === 0) this.#send(reply, times);
-      else this.#pending.push({ frameBytes: 0, reservedBytes: 0, isProduce: mayPipeline, sinceMs: 0, times, reply });
+      else this.#pending.push({ frameBytes: 0, reservedBytes: 0, isProduce: mayPipeline, isBrief: true, times, reply });
       return;
     }
 
@@ -475,7 +481,7 @@ export class Connection implements SlowReader {
       frameBytes: frame.length,
       reservedBytes,
       isProduce: mayPipeline,
-      sinceMs: this.#clock.monotonicMs(),
+      isBrief: this.peer.isWriteBrief === true,
       times,
       reply: undefined,
     };
@@ -641,7 +647,7 @@ export class Connection implements SlowReader {
     this.#closed = true;
     this.#releaseReserved();
     if (this.#socketGone) return;
-    if (this.#inputEnded && !this.#decoder.betweenFrames) {
+    if (this.#inputEnded && !this.#draining && !this.#decoder.betweenFrames) {
       this.#logger.info(
         'a client closed its connection in the middle of a request, which was discarded',
         this.#logFields(),

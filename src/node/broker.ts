@@ -17,6 +17,7 @@ import type { SchemaChecks } from '../apis/produce/schema-checks.ts';
 import type { BufferPool } from '../base/buffer-pool.ts';
 import type { EventLog } from '../base/event-log.ts';
 import type { Offset } from '../base/flavor.ts';
+import { abbreviatedList } from '../base/phrases.ts';
 import { isInternalTopic } from '../base/topic-name.ts';
 import type { TopicPartition } from '../base/topic-partition.ts';
 import { clientMetricsSubscription } from '../config/client-metrics-config.ts';
@@ -50,6 +51,7 @@ import { IsrChanges } from '../replication/isr-changes.ts';
 import { type Elections, reportLeaderChanges } from '../replication/leader-events.ts';
 import { ReplicaFetchers } from '../replication/replica-fetchers.ts';
 import { ReplicaMoves } from '../replication/replica-moves.ts';
+import { untilReplicated } from '../replication/replication-wait.ts';
 import type { DeadLetterWriter } from '../share-delivery/dead-letter/dead-letter-writer.ts';
 import { ShareDelivery } from '../share-delivery/share-delivery.ts';
 import { FastRejoin } from '../toolkit/control-api/clients/fast-rejoin.ts';
@@ -376,6 +378,20 @@ export class BrokerParts {
     if (this.testkit.stopped.aborted) return;
     this.#fastRejoin = this.testkit.service(FastRejoin);
     this.#fastRejoin.check(groupId);
+  }
+
+  refuseWrites(): void {
+    this.#partitions.refuseWrites();
+  }
+
+  async untilReplicated(isRunning: (brokerId: number) => boolean): Promise<void> {
+    const { clock, timer, logger } = this.#options;
+    const behind = await untilReplicated(this.#partitions.online(), { clock, timer, isRunning });
+    if (behind.length === 0) return;
+    const partitions = abbreviatedList(behind.map(({ topic, partition }) => `${topic}-${partition}`));
+    logger.warn('followers did not catch up before the stop; records written with acks=1 may be truncated', {
+      partitions,
+    });
   }
 
   /** Lets fast rejoin finish before a clean stop. The clients and the other brokers must still be served. */

@@ -154,9 +154,17 @@ export class Node {
     return this.#context.addresses.listening;
   }
 
-  /** When several nodes stop together, call this on all of them before `leaveCluster`, because it needs the replicas. */
-  async removeDeadMembers(): Promise<void> {
-    await this.#broker?.removeDeadMembers();
+  /** Begins the stop of a whole cluster on disk. Call it on all nodes before any of them is healed. */
+  refuseWrites(): void {
+    if (!this.ephemeral) this.#broker?.refuseWrites();
+  }
+
+  /** When a whole cluster stops, call this on all nodes before `leaveCluster`, because it needs the replicas. */
+  async prepareToLeave(isRunning: (nodeId: number) => boolean): Promise<void> {
+    if (this.ephemeral) return;
+    // This node may have been restarting when the others began to refuse.
+    this.refuseWrites();
+    await Promise.all([this.#broker?.untilReplicated(isRunning), this.#broker?.removeDeadMembers()]);
   }
 
   /**
@@ -275,7 +283,7 @@ export class Node {
     // moves to other brokers. If this node is the quorum's only voter, it closes its connections first instead.
     if (!quorum.isSoleVoter) role?.addControlledShutdown();
     if (role !== null && context.leaderless.partitions.length > 0) await awaitRecoveredLeaders(context, quorum);
-    started.push({ name: 'fast rejoin', stop: () => this.removeDeadMembers(), kill: () => {} });
+    started.push({ name: 'fast rejoin', stop: () => this.#broker?.removeDeadMembers(), kill: () => {} });
     this.#logServing(startMs);
   }
 

@@ -114,6 +114,8 @@ export interface EntryResult {
 export interface AppendServices {
   readonly partitions: PartitionLookup;
   readonly timer: Timer;
+  /** Whether the whole cluster is stopping. A write with acks=0 is still appended, because nobody would resend it. */
+  refusesWrites(): boolean;
   storageFailed(error: unknown): void;
 }
 
@@ -134,7 +136,7 @@ export function appendRecords(
   let waitsForReplicas = false;
 
   for (const entry of request.entries) {
-    const admitted = admit(services.partitions, entry, request);
+    const admitted = admit(services, entry, request);
     if ('error' in admitted) {
       results.push(admitted);
       request.onRejected?.(entry, admitted.error);
@@ -173,7 +175,7 @@ export function appendRecords(
 
 /** Runs the checks that precede the append, in the same order as Apache Kafka. */
 function admit(
-  partitions: PartitionLookup,
+  { partitions, refusesWrites }: AppendServices,
   entry: AppendEntry,
   request: AppendRequest,
 ): { readonly partition: Partition; readonly records: Buffer } | EntryResult {
@@ -197,6 +199,7 @@ function admit(
   if (entry.topicId !== null && entry.topicId !== partition.topicId) return failedEntry('UNKNOWN_TOPIC_ID');
   const leadership = partition.checkLeadership(-1, true);
   if (leadership !== 'NONE') return failedEntry(leadership);
+  if (acks !== 0 && refusesWrites()) return failedEntry('NOT_LEADER_OR_FOLLOWER');
 
   if (entry.rejection !== undefined) return failedEntry(entry.rejection.error, entry.rejection.message);
   // min.insync.replicas applies only to acks=all.

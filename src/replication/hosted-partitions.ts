@@ -166,6 +166,7 @@ export class HostedPartitions implements PartitionLookup {
   #isRetrying = false;
   readonly #waitingFetches = new Set<FetchWaiter>();
   #fetchesMayWait = true;
+  #refusesWrites = false;
   #isrShrinks = 0;
   #isrExpands = 0;
   #stopped = false;
@@ -188,6 +189,7 @@ export class HostedPartitions implements PartitionLookup {
     this.#appendServices = {
       partitions: this,
       timer: options.timer,
+      refusesWrites: () => this.#refusesWrites,
       storageFailed: (error) => this.failStorage(error),
     };
     this.#fetchServices = {
@@ -310,6 +312,17 @@ export class HostedPartitions implements PartitionLookup {
   /** Handles a client's Produce request. All appends are done when it returns. */
   append(request: AppendRequest): EntryResult[] | Promise<EntryResult[]> {
     return appendRecords(this.#appendServices, request);
+  }
+
+  /** Whether a write with acks=all waits for nothing but a plain write to this broker's file. */
+  writesBriefly({ topic, partition }: AppendEntry): boolean {
+    const found = this.find(topic, partition);
+    return typeof found === 'string' || (found.state.replicas.length === 1 && found.log.writesBriefly);
+  }
+
+  /** From now on, a client's write that expects a response fails with NOT_LEADER_OR_FOLLOWER. */
+  refuseWrites(): void {
+    this.#refusesWrites = true;
   }
 
   /** Determines which batches must be verified with the transaction coordinator before they are appended (KIP-890). */

@@ -30,6 +30,7 @@ export type ReplicaLog = Pick<
   | 'writtenEndOffset'
   | 'segmentTimes'
   | 'isLagging'
+  | 'writesBriefly'
   | 'latestEpoch'
   | 'validate'
   | 'searchForRetry'

@@ -49,8 +49,13 @@ export interface ConnectionContext {
   requestTimes?: SocketTimes | null;
   /** True once the client has closed its side. Requests that it sent before may still be handled. */
   hasClientLeft?: boolean;
-  /** Whether the latest Produce request had acks=0. */
-  producesWithoutAcks?: boolean;
+  /** Whether the client is a producer with that trait of base/client-traits.ts. */
+  resendsInNewEpoch?: boolean;
+  /**
+   * For such a producer, the Produce handler sets this before it returns, if it has appended the request and waits for
+   * neither replicas, a sync nor a fault. `net` clears it before each request.
+   */
+  isWriteBrief?: boolean;
   /** Whether a request is waiting for the response to an earlier one. */
   hasQueuedRequest?: boolean;
   /** Called when that becomes true. A follower's waiting fetch sets it. */

@@ -105,6 +105,7 @@ export class ServedRequest<Req extends MessageSchema, Res extends MessageSchema>
     try {
       this.#authorize(request);
       if (isIdentifying) presence?.saw(apiKey, request, context);
+      handler.received?.(request, context);
       response =
         interceptor === null ? handler.handle(request, context) : interceptor.handle(handler, request, context);
     } catch (error) {

@@ -2,8 +2,8 @@
  * One broker process of `ottla --brokers N`. It exchanges messages with its supervisor over Node's IPC channel. If the
  * channel closes, the supervisor has died, and the broker shuts down.
  *
- *     supervisor: start ──> (admit) ──> prepare ──> leave ──> stop
- *     broker:     serving | failed      left      (exits)
+ *     supervisor: start ──> (admit) ──> refuse ──> prepare ──> leave ──> stop
+ *     broker:     serving | failed      refused    prepared    left      (exits)
  *
  * In between, the broker can be killed and restarted within this process (change-messages.ts).
  */
@@ -106,6 +106,8 @@ export type MemberCommand =
   | Extract<KeptState, { kind: 'snapshot' }>
   | RelayMessage
   | { readonly kind: 'admit'; readonly content: StartupContent }
+  /** Precedes `prepare`, so that no broker accepts a write that the others would not wait for. */
+  | { readonly kind: 'refuse' }
   /** Precedes `leave`, for the writes that need all replicas. */
   | { readonly kind: 'prepare' }
   | { readonly kind: 'leave' }
@@ -123,6 +125,7 @@ export type MemberReport =
   | RelayMessage
   | { readonly kind: 'serving'; readonly bootstrapServers: string }
   | { readonly kind: 'progress'; readonly progress: MetadataProgress | null }
+  | { readonly kind: 'refused' }
   | { readonly kind: 'prepared' }
   | { readonly kind: 'left' }
   /** The broker received a stop signal, and waits for the supervisor's `stop`. */
@@ -153,6 +156,10 @@ export function runClusterMember(isForUser: (error: unknown) => error is Error):
     if (broker?.node) await broker.change('heal');
     return broker?.node ?? null;
   };
+  const prepare = async (): Promise<void> => {
+    broker?.node?.refuseWrites();
+    await (await healedNode())?.prepareToLeave((nodeId) => control.stateOf(nodeId) !== 'down');
+  };
   const leave = async (): Promise<void> => (await healedNode())?.leaveCluster();
 
   const stop = (): void => {
@@ -176,7 +183,10 @@ export function runClusterMember(isForUser: (error: unknown) => error is Error):
   for (const signal of STOP_SIGNALS) process.on(signal, () => report({ kind: 'signalled' }));
   process.on('disconnect', () => {
     if (!broker?.node) stop();
-    else void leave().finally(() => systemTimer.schedule(OTHERS_LEAVE_MS, stop));
+    else
+      void prepare()
+        .then(leave)
+        .finally(() => systemTimer.schedule(OTHERS_LEAVE_MS, stop));
   });
 
   process.on('message', (command: MemberCommand) => {
@@ -261,10 +271,12 @@ export function runClusterMember(isForUser: (error: unknown) => error is Error):
         if (node !== null && startup.from !== undefined) discountSavedTime(node.testkit, startup.from.topics);
         if (!stopping) node?.testkit.service(ClientGate).resume(SEEDING_HOLD);
         break;
+      case 'refuse':
+        node?.refuseWrites();
+        report({ kind: 'refused' });
+        break;
       case 'prepare':
-        void healedNode()
-          .then((healed) => healed?.removeDeadMembers())
-          .finally(() => report({ kind: 'prepared' }));
+        void prepare().finally(() => report({ kind: 'prepared' }));
         break;
       case 'leave':
         void leave().finally(() => report({ kind: 'left' }));

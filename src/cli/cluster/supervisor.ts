@@ -5,7 +5,8 @@
  * - A process that exits is restarted with exponential backoff, unless the quorum's data is gone.
  * - If another process takes the directory's lock, the brokers are killed, because a clean shutdown would write there.
  * - A broker can be killed, paused or isolated on request. Its process then keeps running (member-changes.ts).
- * - Shutdown makes all brokers hand over their partitions, and then stops them. A second signal kills them.
+ * - Shutdown makes all brokers refuse writes, replicate their logs and hand over their partitions, and then stops them.
+ *   A second signal kills them.
  */
 
 import type { ChildProcess } from 'node:child_process';
@@ -204,6 +205,7 @@ export class Supervisor {
       logger.warn('shutdown timed out; killing the remaining brokers');
       void this.kill();
     });
+    await this.#commandAll('refuse', 'refused');
     await this.#commandAll('prepare', 'prepared');
     await this.#commandAll('leave', 'left');
     for (const { child } of this.#members) if (child !== null) send(child, { kind: 'stop' });
@@ -212,7 +214,7 @@ export class Supervisor {
   }
 
   /** Sends a command to the brokers that are serving, and waits until each has replied or exited. */
-  async #commandAll(kind: 'prepare' | 'leave', reply: MemberReport['kind']): Promise<void> {
+  async #commandAll(kind: 'refuse' | 'prepare' | 'leave', reply: MemberReport['kind']): Promise<void> {
     const done = new Set<ChildProcess>();
     for (const { child, bootstrapServers } of this.#members) {
       if (child === null || bootstrapServers === null) continue;

@@ -50,6 +50,10 @@ export class SegmentWrites {
     return this.#bytesInFlight;
   }
 
+  get isDelayed(): boolean {
+    return this.#delay !== null;
+  }
+
   /** Makes each write to a partition's log wait for `delay` first, in order to simulate a slow disk. Null ends this. */
   delayBy(delay: (() => Promise<void>) | null): void {
     this.#delay = delay;

@@ -92,24 +92,23 @@ describe('requests on one connection', () => {
     expect((await client.receive())!.toString()).toBe('d');
   });
 
-  it('do not join a pipeline whose oldest request has waited 250 ms', async () => {
+  it('of a client that resends in a new epoch are pipelined only behind brief writes', async () => {
     const { dispatch, waiting } = slowDispatch();
-    const clock = new ManualTime();
-    const { port } = await startServer(dispatch, { clock });
+    const { port } = await startServer((frame, peer) => {
+      peer.resendsInNewEpoch = true;
+      if (textOf(frame) === 'a') peer.isWriteBrief = true;
+      return dispatch(frame, peer);
+    });
     const client = await RawClient.connect(port);
-    for (const [index, ms] of [249, 1].entries()) {
-      client.send(request(PRODUCE, 'ab'[index]));
-      await until(() => waiting.length === index + 1);
-      clock.advance(ms);
-    }
-    client.send(request(PRODUCE, 'c'));
+    client.send(Buffer.concat([...'abc'].map((text) => request(PRODUCE, text))));
+    await until(() => waiting.length === 2);
+    waiting[0]!.answer();
     await aWhile();
     expect(waiting.length).toBe(2);
 
-    // The oldest request is now the second one.
-    waiting[0]!.answer();
+    waiting[1]!.answer();
     await until(() => waiting.length === 3);
-    for (const each of waiting.slice(1)) each.answer();
+    waiting[2]!.answer();
     for (const text of ['a', 'b', 'c']) expect((await client.receive())!.toString()).toBe(text);
   });
 

@@ -58,6 +58,8 @@ function* resultsOf(line: string): Generator<[trait: string, holds: boolean]> {
     } else if (api === produceRequest) {
       const records = decodeFrom(produceRequest, apiVersion, reader).topicData[0]!.partitionData[0]!.records!;
       const batch = { isIdempotent: producerId(records, 0) >= 0, leaderEpoch: partitionLeaderEpoch(records, 0) };
+      if (batch.isIdempotent)
+        yield ['resendsInNewEpoch', traits.resendsInNewEpoch(connection.clientSoftwareName, batch)];
       yield ['rewindsWholeRequest', traits.rewindsWholeRequest(apiVersion)];
       yield [`retriesUnsafely ${batch.isIdempotent ? 'idempotent' : 'plain'}`, traits.retriesUnsafely(request, batch)];
     } else {

@@ -22,7 +22,7 @@ const TRAITS: Record<string, string[]> = {
   sarama: ['exposesFetches', 'retriesUnsafely plain'],
   'franz-go': ['exposesFetches'],
   platformatic: ['retriesUnsafely plain'],
-  librdkafka: ['omitsMissingTopics', 'retriesUnsafely plain'],
+  librdkafka: ['omitsMissingTopics', 'resendsInNewEpoch', 'retriesUnsafely plain'],
   'kafka-python': [],
   // It shares two versions with kafkajs. Its JoinGroup causes no warning, because that also needs `nonRetrying`.
   aiokafka: ['joinsLikeKafkajs', 'rewindsWholeRequest'],

@@ -12,6 +12,15 @@ function manyLogs(directory: LogDirectory, count: number) {
   );
 }
 
+test.each([
+  [{}, true],
+  [{ flushMs: 1000 }, true],
+  [{ flushMs: 0 }, false],
+  [{ flushMessages: 100 }, false],
+])('with %j, whether a write is brief is %s', async (config, isBrief) => {
+  expect((await openLog(new SlowDisk(), config)).log.writesBriefly).toBe(isBrief);
+});
+
 describe('while the disk has a backlog', () => {
   test('small writes wait off the event loop, unacknowledged, and later ones queue behind them', async () => {
     const disk = new SlowDisk();
