@@ -108,8 +108,7 @@ class PlainApi(BaseApi):
             order: The records that come first. Defaults to newest.
             cursor: Continues after the page that had this cursor.
             offset: Starts with the record at this offset.
-            timestamp: Starts before each partition's first record that is later than this time, or with order
-                oldest at the first that is not earlier.
+            timestamp: Selects the records up to this time, or with order oldest those from this time on.
             columns: CEL expressions, such as value.customer.name, whose results are returned with each record.
             format_times: With decode, shows Avro's dates and times as ISO 8601 text. A filter and a search still
                 see their numbers.
@@ -202,8 +201,7 @@ class PlainApi(BaseApi):
             order: The records that come first. Defaults to newest.
             cursor: Continues after the page that had this cursor.
             offset: Starts with the record at this offset.
-            timestamp: Starts before each partition's first record that is later than this time, or with order
-                oldest at the first that is not earlier.
+            timestamp: Selects the records up to this time, or with order oldest those from this time on.
             encoding: With base64, every record is a Base64Record. By default it is a Record, whose fields depend on
                 its data.
         """

@@ -62,10 +62,7 @@ public final class PageQuery extends Fields {
     return this;
   }
 
-  /**
-   * Starts before each partition's first record that is later than this time, or with order oldest at the first that is
-   * not earlier.
-   */
+  /** Selects the records up to this time, or with order oldest those from this time on. */
   public PageQuery timestamp(Instant timestamp) {
     set("timestamp", timestamp);
     return this;
