@@ -131,7 +131,7 @@ async function copyStep(
   if (ranges.length === 0 || progress.copied >= max) return;
   const merges = query.max !== undefined || (query.keepPartitions !== true && query.dryRun !== true);
   const reader = await RangeReader.open(session, { topic, ranges, merges });
-  const writer = new CopyWriter(session, query, { partitionCount, lastPartition: ranges.at(-1)!.partition });
+  const writer = new CopyWriter(session, query, { topic, partitionCount, lastPartition: ranges.at(-1)!.partition });
   const isInRange = ({ timestamp }: RecordData): boolean => timestamp >= Number(since) && timestamp < Number(until);
   // Every step of a merge must first fetch all partitions, so its time begins when it makes progress.
   let deadlineMs = merges && ranges.length > 1 ? Number.POSITIVE_INFINITY : session.clock.monotonicMs() + stepMs;

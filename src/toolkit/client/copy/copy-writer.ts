@@ -19,8 +19,10 @@ import {
   type TargetTopic,
   targetTopics,
 } from '../records/target-topics.ts';
+import { longerRetention } from './copy-retention.ts';
 
 interface Source {
+  readonly topic: string;
   readonly partitionCount: number;
   /** The highest partition that is read. */
   readonly lastPartition: number;
@@ -71,8 +73,12 @@ export class CopyWriter {
 
   async #findTarget(): Promise<TargetTopic> {
     const { to, keepPartitions } = this.#options;
-    if (this.#target === undefined && keepPartitions === true)
-      await createTarget(this.#session, to, this.#source.partitionCount);
+    if (this.#target === undefined) {
+      await createTarget(this.#session, to, {
+        partitions: keepPartitions === true ? this.#source.partitionCount : undefined,
+        configsOf: () => longerRetention(this.#session, this.#source.topic),
+      });
+    }
     this.#target ??= (await targetTopics(this.#session, [to]))[0]!;
     return this.#target;
   }

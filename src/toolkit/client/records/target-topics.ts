@@ -97,15 +97,23 @@ async function notCreated({ client }: ClientSession, name: string, cause: string
   return new TestkitError('OTTLA_NOT_FOUND', message, { kafkaError: 'UNKNOWN_TOPIC_OR_PARTITION' });
 }
 
-/** Creates a missing topic with a given partition count, but only if the broker would create it for a write. */
-export async function createTarget(session: ClientSession, name: string, partitions: number): Promise<void> {
+/** Creates a missing topic if the broker would create it for a write, but with another partition count or other settings. */
+export async function createTarget(
+  session: ClientSession,
+  name: string,
+  { partitions, configsOf }: { partitions: number | undefined; configsOf: () => Promise<Record<string, string>> },
+): Promise<void> {
   const { client } = session;
   const { topics, brokers } = await client.retrying(() => client.metadata([name]));
   const isMissing = topics.some(({ errorCode }) => errorName(errorCode) === 'UNKNOWN_TOPIC_OR_PARTITION');
   if (!isMissing || isInternalTopic(name) || (await isAutoCreationOff(session, brokers[0]?.nodeId))) return;
-  await createTopic(session, { name, partitions }).catch((error: unknown) => {
-    if (!(error instanceof TestkitError && error.kafkaError === 'TOPIC_ALREADY_EXISTS')) throw error;
-  });
+  const configs = await configsOf();
+  if (partitions === undefined && Object.keys(configs).length === 0) return;
+  await createTopic(session, { name, configs, ...(partitions !== undefined && { partitions }) }).catch(
+    (error: unknown) => {
+      if (!(error instanceof TestkitError && error.kafkaError === 'TOPIC_ALREADY_EXISTS')) throw error;
+    },
+  );
 }
 
 async function existingTopics(session: ClientSession, names: readonly string[]) {

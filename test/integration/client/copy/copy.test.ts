@@ -115,6 +115,28 @@ it.each([
   }
 });
 
+it.each([
+  [{}, { 'cleanup.policy': 'compact' }, { 'retention.ms': '-1' }],
+  [{}, { 'retention.ms': '9223372036854775807' }, { 'retention.ms': '9223372036854775807' }],
+  [{}, { 'retention.ms': 3_600_000, 'retention.bytes': 10_000_000 }, {}],
+  [{ 'log.retention.hours': 1 }, { 'retention.ms': 7_200_000 }, { 'retention.ms': '7200000' }],
+  [{ 'log.retention.ms': -1 }, { 'retention.ms': 9_000_000_000 }, {}],
+  [
+    { 'log.retention.bytes': 10_000_000 },
+    { 'cleanup.policy': 'compact' },
+    { 'retention.ms': '-1', 'retention.bytes': '-1' },
+  ],
+])(
+  'gives a new target the longer retention of the defaults %j and the source %j',
+  async (config, configs, expected) => {
+    const broker = await startTestkit('broker', { config, topics: [{ name: 'source', configs }, 'existing'] });
+    await broker.produce('source', [{ key: 'k', value: 'v' }]);
+    for (const to of ['new', 'existing']) await broker.copyRecords('source', { to });
+    expect((await broker.topic('new')).configs).toEqual(expected);
+    expect((await broker.topic('existing')).configs).toEqual({});
+  },
+);
+
 it('foresees in a dry run what happens to a target that does not exist', async () => {
   const copy = (broker, to) => broker.copyRecords('source', { to, dryRun: true });
   const start = (config) =>
