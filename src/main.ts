@@ -54,8 +54,9 @@ import { startBroker } from './local/embedded-start.ts';
 import { FRONT_ENDS } from './local/start/front-ends.ts';
 import { optionsDigest } from './local/start/options-digest.ts';
 import { type PlanHooks, type StartPlan, withPlan } from './local/start/plan.ts';
-import { loadPlanConfig, type PlanConfig } from './local/start/plan-config.ts';
+import { loadPlanConfig, type PlanConfig, sourcesOf } from './local/start/plan-config.ts';
 import { refusalText } from './local/start/refusals.ts';
+import { securityFeatures } from './local/start/unmet-options.ts';
 import { addressOf } from './net/host-lookup.ts';
 import { waitUntilServing } from './net/wait-until-serving.ts';
 import type { Node } from './node/node.ts';
@@ -75,9 +76,13 @@ async function start(command: StartCommand, image: ImageHooks): Promise<void> {
   if (command.managed !== null) return runManaged(command, { ...hooks, notify });
   const frontEnd = { ...FRONT_ENDS.start, ...hooks };
   const serveHere = (announce: Announce): Promise<void> =>
-    withPlan(command, { ...frontEnd, notify }, (plan) =>
-      plan.cluster ? startCluster(plan, announce) : serve(plan, image, announce),
-    );
+    withPlan(command, { ...frontEnd, notify }, (plan) => {
+      if (!plan.cluster) return serve(plan, image, announce);
+      return startCluster(plan, (record, options) => {
+        record.update({ securityFeatures: securityFeatures(plan, sourcesOf(plan)) });
+        announce(record, options);
+      });
+    });
   try {
     if (command.detach) await startDetached({ serveHere, withQuietPlan: (use) => withPlan(command, frontEnd, use) });
     else await serveHere(printBanner);
@@ -168,6 +173,7 @@ async function serve(plan: StartPlan, image: ImageHooks, announce: Announce): Pr
   const { advertised, nodeId, bootstrapServers } = node;
   record.update({
     state: 'serving',
+    securityFeatures: securityFeatures(plan, loaded.sources),
     listening: node.boundAddresses.map(firstAddress),
     advertised: advertised.map(formatListener),
     clusterId: node.clusterId,

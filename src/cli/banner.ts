@@ -34,7 +34,7 @@ export interface BannerOptions {
 type BannerRecord = Pick<InstanceRecord, 'facts' | 'isPublished'>;
 
 /** Reports that a broker or cluster serves. */
-export type Announce = (record: BannerRecord, options: BannerOptions) => void;
+export type Announce = (record: InstanceRecord, options: BannerOptions) => void;
 
 export const REINSTALL_ADVICE = 'Stop the broker before reinstalling (npm ci), because Windows locks its files.';
 const TOKEN_ADVICE = 'a bearer token; in a browser, enter it as the password of the user bearer-token';

@@ -41,6 +41,8 @@ export interface InstanceFacts {
   readonly advertised: readonly string[];
   /** The protocol of the bootstrap address. */
   readonly securityProtocol: string;
+  /** See `securityFeatures`. It is present once the instance serves. */
+  readonly securityFeatures?: readonly string[];
   /** The certificate of the CA that `--tls` generated, which the same user's client commands trust. */
   readonly caCertificate?: string | null;
   readonly clusterId: string | null;

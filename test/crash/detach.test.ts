@@ -226,6 +226,48 @@ describe('a start that finds a broker', () => {
     expect(processes()).toEqual(before);
   });
 
+  test.each(['1', '3'])('fails if %s brokers lack the security or the directory that it asks for', async (count) => {
+    const { detach, follow, processes } = await project();
+    const start = (flags: string) => detach(`--brokers=${count}`, ...flags.split(' '));
+    const expectRefusal = async (flags: string, lacking: string) => {
+      const { exitCode, stderr } = await start(flags);
+      expect([exitCode, stderr], flags).toEqual([
+        1,
+        expect.stringMatching(`lacks what this start asks for: ${lacking}\\.`),
+      ]);
+      return stderr;
+    };
+    const authorizer = '--override=authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer';
+    await start('--ephemeral');
+    const before = processes();
+    await expectRefusal('--data-dir=data', 'the data directory .*data');
+    await expectRefusal(authorizer, 'ACLs');
+    const refusal = await expectRefusal('--tls --user=a:secret --acl', 'TLS, a login, ACLs');
+    expect(processes()).toEqual(before);
+    await follow(refusal);
+
+    await start(`--user=a:secret ${authorizer}`);
+    await expectRefusal('--user=a:secret --oidc --data-dir=other', 'OIDC, the data directory .*other');
+    for (const flags of ['--user=a:secret --acl --data-dir=./data', '--user=b:secret', '--ephemeral'])
+      expect(await start(flags), flags).toMatchObject({
+        exitCode: 0,
+        stderr: expect.stringContaining('older options'),
+      });
+  });
+
+  test('fails if the broker lacks the listener or the directory that settings ask for', async () => {
+    const { port, ottla, detach } = await project();
+    await detach();
+    const login = [`listeners=SASL_PLAINTEXT://localhost:${port}`, 'sasl.enabled.mechanisms=SCRAM-SHA-256'];
+    expect(await ottla('--detach', ...login.map((each) => `--override=${each}`))).toMatchObject({
+      exitCode: 1,
+      stderr: expect.stringContaining('asks for: a login.'),
+    });
+    expect((await detach('--override=log.dirs=data,second')).stderr).toMatch(
+      /asks for: the data directory \S*second\./,
+    );
+  });
+
   test('notices a changed properties file of a broker that runs in the foreground', async () => {
     const { cwd, port, ottla } = await project();
     const settings = `process.roles=broker,controller\nnode.id=1\nlog.dirs=data\ncontroller.listener.names=CONTROLLER

@@ -19,7 +19,7 @@ import { firstAddress } from '../running-brokers.ts';
 import { notify } from '../start-flags.ts';
 import { onStopSignals } from '../stop-signals.ts';
 import { closeInheritedDescriptors, forkInBackground, leaveRunning } from './background-process.ts';
-import { existingBroker, type ServingBroker, wantedAddress } from './existing-broker.ts';
+import { existingBroker, refuseUnmetOptions, type ServingBroker, wantedAddress } from './existing-broker.ts';
 import { LogFolder } from './log-folder.ts';
 
 const CHILD_VARIABLE = 'OTTLA_DETACHED_CHILD';
@@ -29,7 +29,7 @@ const POLL_MS = 100;
 const SILENT_WAIT_MS = 10_000;
 
 interface ReadyMessage {
-  readonly announcement: Parameters<Announce>;
+  readonly announcement: Parameters<typeof printBanner>;
 }
 
 export interface DetachedStart {
@@ -94,6 +94,7 @@ async function startUnlessServing(plan: StartPlan): Promise<void> {
 }
 
 function reportExisting(broker: ServingBroker, plan: StartPlan, port: number): void {
+  refuseUnmetOptions(broker, plan);
   const { pid, notes, stopCommand } = broker;
   notify(printable([`this directory's broker already serves port ${port} (process ${pid}).`, ...notes].join(' ')));
   if (broker.optionsDigest !== null && broker.optionsDigest !== optionsDigest(plan, sourcesOf(plan))) {

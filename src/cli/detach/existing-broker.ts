@@ -3,11 +3,13 @@
 import { printable } from '../../base/printable.ts';
 import { systemClock, systemTimer } from '../../base/system.ts';
 import { ConfigError } from '../../config/config-key.ts';
+import type { NodeConfig } from '../../config/node-config.ts';
 import { DEFAULT_PORT } from '../../config/sources/developer-profile.ts';
 import { attempt, livenessOf } from '../../io/process-identity.ts';
 import { brokerPorts } from '../../local/cluster-layout.ts';
 import type { StartPlan } from '../../local/start/plan.ts';
 import { sourcesOf } from '../../local/start/plan-config.ts';
+import { type RunningOptions, unmetOptions } from '../../local/start/unmet-options.ts';
 import { waitUntilServing } from '../../net/wait-until-serving.ts';
 import { loadConfig } from '../../node/settings/load-config.ts';
 import { dataSentences, lostData, portHolderText, stopCommandOf, warningsAbout } from '../found-broker.ts';
@@ -22,7 +24,7 @@ import {
   runningInstances,
   type Selector,
 } from '../running-brokers.ts';
-import { bootstrapListener } from '../start-config.ts';
+import { bootstrapListener, bootstrapProtocol } from '../start-config.ts';
 import { type SavedProcess, savedProcesses } from './log-folder.ts';
 
 const WILDCARDS = ['', '*', '0.0.0.0', '::'];
@@ -39,22 +41,35 @@ export interface ServingBroker {
   readonly stopCommand: string | null;
   /** Null unless this build computed it. */
   readonly optionsDigest: string | null;
+  readonly options: RunningOptions;
 }
 
 type ExistingBroker = ServingBroker | { readonly state: 'starting' | 'stopping'; readonly pid: number };
 
-/** This does not prepare the security flags, which would start a second KDC beside that of a running broker. */
 export function wantedAddress(plan: StartPlan): Address {
   const fromOptions = { host: plan.host ?? 'localhost', port: plan.port ?? DEFAULT_PORT };
-  if (plan.cluster) return fromOptions;
+  const config = plan.cluster ? null : configWithoutFlags(plan);
+  return config === null ? fromOptions : bootstrapListener(config);
+}
+
+/** This does not prepare the security flags, which would start a second KDC beside that of a running broker. */
+function configWithoutFlags(plan: StartPlan): NodeConfig | null {
   const sources = sourcesOf(plan);
   try {
-    return bootstrapListener(loadConfig(sources));
+    return loadConfig(sources);
   } catch (error) {
     // Some settings are valid only with those flags.
-    if (plan.security.tls || plan.security.users.length > 0) return fromOptions;
+    if (plan.security.tls || plan.security.users.length > 0) return null;
     throw error;
   }
+}
+
+/** Throws if success would make the user believe in protection or storage that the broker does not have. */
+export function refuseUnmetOptions(broker: ServingBroker, plan: StartPlan): void {
+  const config = plan.cluster ? null : configWithoutFlags(plan);
+  const node = config && { logDirs: config.logDirs, securityProtocol: bootstrapProtocol(config) };
+  const unmet = unmetOptions({ plan, sources: sourcesOf(plan), node }, broker.options);
+  if (unmet.length > 0) throw unusable(broker, `already runs, and lacks what this start asks for: ${unmet.join(', ')}`);
 }
 
 /** Returns null if a new broker should start. Rejects if the one that has the port needs the user's decision. */
@@ -136,7 +151,8 @@ async function unpublishedBroker(
 function servingBroker(instance: Instance, stopCommand: string | null): ServingBroker {
   const notes = [...dataSentences(instance), ...warningsAbout(instance)];
   const optionsDigest = instance.build === BUILD ? instance.optionsDigest : null;
-  const broker = { state: 'serving', pid: instance.pid, notes, stopCommand, optionsDigest } as const;
+  const options = { ...instance, hasDirectory: (path: string) => isSelected(instance, { kind: 'dataDir', path }) };
+  const broker = { state: 'serving', pid: instance.pid, notes, stopCommand, optionsDigest, options } as const;
   if (lostData(instance).isFatal) throw unusable(broker, 'still runs, but cannot keep records');
   return { ...broker, notes: [...notes, ...disruptionNotes(instance)] };
 }
