@@ -148,7 +148,7 @@ export class Broker extends EmbeddedTestkit implements AsyncDisposable {
   static async start(given: BrokerOptions = {}): Promise<Broker | Cluster> {
     const options = withTopicDefinitions(given);
     checkSource(options);
-    return withPlan(options, fixtureOptions.has(given) ? FRONT_ENDS.fixture : FRONT_ENDS.library, async (plan) => {
+    return withPlan(options, fixtureOptions.get(given) ?? FRONT_ENDS.library, async (plan) => {
       if (plan.cluster) return newCluster(await startCluster(plan).catch(rejectStart));
       const { node, security } = await startBroker(plan).catch(rejectStart);
       return new Broker(node, security);

@@ -1,6 +1,7 @@
 /** How the front ends differ. Each difference is intended, or was released and so cannot change. */
 import { REGISTRY_PORT } from '../../config/registry-settings.ts';
 import type { Settings } from '../broker-options.ts';
+import type { GivenOptions } from './given-options.ts';
 
 export interface FrontEnd {
   /**
@@ -19,8 +20,8 @@ export interface FrontEnd {
   readonly port?: number;
   /** The default settings, over which every source wins. */
   readonly config?: Settings;
-  /** Further default settings for a broker with a data directory. */
-  readonly durableConfig?: Settings;
+  /** Returns further default settings for a broker with a data directory. */
+  readonly durableConfig?: (options: GivenOptions) => Settings;
   /** The options and settings of a project file that do not apply. */
   readonly ignoredInFile?: readonly string[];
 }
@@ -51,8 +52,8 @@ export const FRONT_ENDS = {
   managedOptions: { syntax: 'options', ownsProcess: true },
   library: { syntax: 'options' },
   /** `ottla/vitest` and `ottla/jest`. */
-  fixture: { syntax: 'options', config: SHORT_WAITS, durableConfig: { 'ottla.reset.enable': true } },
+  fixture: { syntax: 'options', config: SHORT_WAITS },
 } satisfies Record<string, FrontEnd>;
 
 /** The options objects that a fixture passes to `Broker.start`, whose public signature cannot name a front end. */
-export const fixtureOptions = new WeakSet<object>();
+export const fixtureOptions = new WeakMap<object, FrontEnd>();

@@ -63,7 +63,11 @@ function resolved(
 ): StartPlan {
   const { frontEnd, nameOf } = context;
   const { ephemeral = false, brokers } = options;
-  const settings = textOf({ ...frontEnd.config, ...(!ephemeral && frontEnd.durableConfig), ...options.config });
+  const settings = textOf({
+    ...frontEnd.config,
+    ...(!ephemeral && frontEnd.durableConfig?.(options)),
+    ...options.config,
+  });
   if (frontEnd.syntax === 'options') {
     checkCombination(options);
     refuseUnknownSettings(settings.keys());

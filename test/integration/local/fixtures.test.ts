@@ -1,5 +1,6 @@
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
+import { Broker } from '../../../src/index.ts';
 import { BrokerPool } from '../../../src/local/fixtures/broker-pool.ts';
 import { planOf } from '../../../src/local/fixtures/lifecycle.ts';
 import { backends } from '../../../src/toolkit/public/embedded.ts';
@@ -30,6 +31,31 @@ test('a broker with other options takes over a data directory, and resets it', a
   await (await pool.acquire(planOf({ dataDir, topics: ['a'] }), 'test')).release();
   const { kafka } = await pool.acquire(planOf({ dataDir, topics: ['b'] }), 'test');
   expect(await kafka.topics()).toMatchObject([{ name: 'b' }]);
+});
+
+test.each([{}, { brokers: 1 }])('the data of an earlier broker is reset only on request (%j)', async (shape) => {
+  const options = { ...shape, dataDir: new UserProject().path };
+  await (await Broker.start({ ...options, port: 0, topics: ['kept'] })).stop();
+  const pool = newPool();
+  await expect(pool.acquire(planOf(options), 'test')).rejects.toThrow(/reset: false.*'ottla.reset.enable': true/);
+
+  const shared = await pool.acquire(planOf({ ...options, reset: false }), 'test');
+  await expect(shared.kafka.reset()).rejects.toMatchObject({ code: 'OTTLA_NOT_ENABLED' });
+  expect(await shared.kafka.topics()).toMatchObject([{ name: 'kept' }]);
+  await shared.release();
+
+  const { kafka } = await pool.acquire(planOf({ ...options, config: { 'ottla.reset.enable': true } }), 'test');
+  expect(await kafka.topics()).toEqual([]);
+});
+
+test('a new data directory does not permit the reset of another one in log.dirs', async () => {
+  const [used, dataDir] = [new UserProject().path, new UserProject().path];
+  await (await Broker.start({ dataDir: used, port: 0, topics: ['kept'] })).stop();
+  await newPool()
+    .acquire(planOf({ dataDir, config: { 'log.dirs': used } }), 'test')
+    .then(({ kafka }) => kafka.stop(), String);
+  await using kafka = await Broker.start({ dataDir: used, port: 0 });
+  expect(await kafka.topics()).toMatchObject([{ name: 'kept' }]);
 });
 
 test("a file shares the running test's broker without resetting it", async () => {
