@@ -10,6 +10,7 @@ import { META_PROPERTIES } from '../log/directory/directory-files.ts';
 import { refuseLostIdentity } from '../quorum/damaged-directory.ts';
 import { foreignEntries, NON_EMPTY_WARNING } from '../quorum/directory-contents.ts';
 import { FormatError, type FormatOptions, formatStorage } from '../quorum/format.ts';
+import { ignoreBrokerFiles } from '../quorum/ignored-files.ts';
 import { refuseNewerRelease, releaseMismatch } from '../quorum/release-check.ts';
 import { SUPPORTED_KRAFT_VERSIONS, type Voter, type VoterEndpoint } from '../raft/voter-set.ts';
 import { parseScramArgument } from './scram-argument.ts';
@@ -45,10 +46,8 @@ export function formatNode(
   const { config, fileSystem, random, nowMs } = options;
   const lines: string[] = [];
   const directories = [...new Set([...config.logDirs, config.metadataLogDir])];
-  const nonEmpty = directories.filter(
-    (path) =>
-      !fileSystem.exists(`${path}/${META_PROPERTIES}`) && foreignEntries(fileSystem, path, directories).length > 0,
-  );
+  const unformatted = directories.filter((path) => !fileSystem.exists(`${path}/${META_PROPERTIES}`));
+  const nonEmpty = unformatted.filter((path) => foreignEntries(fileSystem, path, directories).length > 0);
 
   // The user's file names the directories, and the process ends with this command.
   trustNamedDirectories(directories);
@@ -85,6 +84,7 @@ export function formatNode(
     nowMs,
     onFormatting: (line) => lines.push(line),
   });
+  for (const path of unformatted) ignoreBrokerFiles(fileSystem, path);
 
   // This is no error, because launch scripts repeat the same command with --ignore-formatted at every start.
   const mismatch = releaseMismatch(printable(config.metadataLogDir), stored, command.releaseVersion ?? undefined);

@@ -3,6 +3,7 @@ import type { FileSystem } from './file-system.ts';
 import { NodeFileSystem } from './node-file-system.ts';
 
 export const GITIGNORE = '.gitignore';
+export const IGNORE_EVERYTHING = '# Ottla created this directory.\n*\n';
 
 /**
  * Creates a directory and its missing parents. A new directory on the real disk hides itself from Git, because it may
@@ -12,7 +13,7 @@ export function makeIgnoredDirectory(fileSystem: FileSystem, directory: string):
   const isNew = fileSystem instanceof NodeFileSystem && !fileSystem.exists(directory);
   fileSystem.makeDirectory(directory);
   try {
-    if (isNew) fileSystem.writeFile(`${directory}/${GITIGNORE}`, '# Ottla created this directory.\n*\n');
+    if (isNew) fileSystem.writeFile(`${directory}/${GITIGNORE}`, IGNORE_EVERYTHING);
   } catch {
     // If the disk is full or has failed, the caller's next write reports it.
   }

@@ -27,6 +27,7 @@ import { hasMetadataRecords, refuseDamagedDirectory } from '../quorum/damaged-di
 import { CLUSTER_FILE, warnOfForeignEntries } from '../quorum/directory-contents.ts';
 import { FirstStart } from '../quorum/first-start.ts';
 import { FormatError, type FormatOptions } from '../quorum/format.ts';
+import { ignoreBrokerFiles } from '../quorum/ignored-files.ts';
 import { removeForeignLink } from '../quorum/linked-folders.ts';
 import { lostVoters } from '../quorum/lost-voters.ts';
 import { QuorumStorageError } from '../quorum/quorum-storage.ts';
@@ -287,8 +288,10 @@ export class ClusterDirectory {
       for (const memberPath of memberPaths) checkMemberLink(options, memberPath, cluster.clusterId);
       const directory = new ClusterDirectory(options, lock, cluster, known?.brokers ?? brokers);
       directory.#firstStart = firstStart;
-      if (known === null) warnOfForeignEntries(options, path, memberPaths);
-      else if (!hasFile) options.logger.warn(`restored the missing ${CLUSTER_FILE} from the brokers' data`, { path });
+      if (known === null) {
+        warnOfForeignEntries(options, path, memberPaths);
+        ignoreBrokerFiles(fileSystem, path);
+      } else if (!hasFile) options.logger.warn(`restored the missing ${CLUSTER_FILE} from the brokers' data`, { path });
       if (cluster !== known || !hasFile) directory.#write();
       return directory;
     } catch (error) {

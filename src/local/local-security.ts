@@ -29,6 +29,7 @@ import {
 import { StartError } from '../node/public-errors.ts';
 import { isDataDirOnePath } from '../node/settings/data-dir.ts';
 import { CA_CERTIFICATE_FILE, KDC_STATE_FILE, OIDC_SECRET_FILE } from '../quorum/directory-contents.ts';
+import { ignoringNewSecrets } from '../quorum/ignored-files.ts';
 import type { KdcControl } from '../toolkit/control-api/kdc/kdc-control.ts';
 import type { KerberosFiles } from '../toolkit/public/kerberos.ts';
 import { type Certificates, certifiedNames, prepareCertificates } from './certificates.ts';
@@ -210,8 +211,10 @@ export class LocalSecurity {
     if (this.#kerberos === null && isPresent(resolve(directory, KDC_STATE_FILE))) removeLocalKerberos(directory);
     const oidc = this.flags?.oidc;
     const secrets = oidc ? [{ name: OIDC_SECRET_FILE, text: `${oidc.secretBase64}\n`, mode: OWNER_ONLY }] : [];
-    if (this.flags === undefined) removeClientProperties(directory);
-    else this.#write(directory, this.flags, [...(this.#certificates?.unsaved ?? []), ...secrets]);
+    const { flags } = this;
+    const files = [...(this.#certificates?.unsaved ?? []), ...secrets];
+    if (flags === undefined) removeClientProperties(directory);
+    else ignoringNewSecrets(directory, () => this.#write(directory, flags, files));
     if (this.#kerberos?.lostPort) {
       logger.warn('the KDC has a new port, because its previous one is in use; clients must read krb5.conf again', {
         previousPort: this.#kerberos.lostPort,

@@ -73,6 +73,12 @@ const LOG_FOLDER_FILES = [
   /^\d{20}-\d{10,}\.checkpoint(\.part|\.deleted)?$/,
 ];
 
+/** The same files, as patterns of a `.gitignore`. */
+export const LOG_FOLDER_PATTERNS: readonly string[] = [
+  ...[...SEGMENT_SUFFIXES, PRODUCER_SNAPSHOT_SUFFIX, '-*.checkpoint'].map((end) => `0${'?'.repeat(19)}${end}*`),
+  ...[LEADER_EPOCH_CHECKPOINT, PARTITION_METADATA, 'quorum-state', 'remote_log_snapshot'].map((name) => `${name}*`),
+];
+
 /** Whether Ottla or Apache Kafka writes a file of this name into a log's folder. No other file there may be touched. */
 export function isLogFolderFile(name: string): boolean {
   return LOG_FOLDER_FILES.some((pattern) => pattern.test(name));

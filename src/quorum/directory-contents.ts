@@ -46,7 +46,7 @@ export const KEYTAB_FILE = /^ottla-([\w.+-]+)(?:~\d+)?\.keytab$/;
 /** The secret from which `--oidc` derives its signing key. */
 export const OIDC_SECRET_FILE = 'ottla-oidc.key';
 
-const BROKER_FILES: ReadonlySet<string> = new Set([
+export const BROKER_FILES: ReadonlySet<string> = new Set([
   CA_CERTIFICATE_FILE,
   CA_KEY_FILE,
   BROKER_KEY_STORE_FILE,

@@ -21,6 +21,8 @@ export class FirstStart {
   readonly #fileSystem: FileSystem;
   /** The entries that each data directory had before startup. */
   readonly #before = new Map<string, ReadonlySet<string>>();
+  /** The content of each directory's `.gitignore`, to which formatting adds lines. */
+  readonly #ignoreFiles = new Map<string, Buffer>();
   /** The data directories and parent directories that did not exist before startup. */
   readonly #missing = new Set<string>();
 
@@ -28,6 +30,9 @@ export class FirstStart {
     this.#fileSystem = fileSystem;
     for (const directory of directories.map((path) => resolve(path))) {
       this.#before.set(directory, new Set(fileSystem.exists(directory) ? fileSystem.list(directory) : []));
+      const ignoreFile = `${directory}/${GITIGNORE}`;
+      if (fileSystem.exists(ignoreFile) && !fileSystem.stat(ignoreFile).isLink)
+        this.#ignoreFiles.set(directory, fileSystem.readFile(ignoreFile));
       for (let path = directory; !fileSystem.exists(path) && path !== dirname(path); path = dirname(path)) {
         this.#missing.add(path);
       }
@@ -111,8 +116,16 @@ export class FirstStart {
       if (fileSystem.stat(path).isDirectory) removeLogFolder(fileSystem, path);
       else fileSystem.remove(path);
     }
-    if (this.#missing.has(directory)) fileSystem.remove(`${directory}/${GITIGNORE}`);
+    if (!before.has(GITIGNORE)) fileSystem.remove(`${directory}/${GITIGNORE}`);
+    else this.#restoreIgnoreFile(directory);
     this.#removeTemporaryLockFiles(directory, before);
+  }
+
+  #restoreIgnoreFile(directory: string): void {
+    const path = `${directory}/${GITIGNORE}`;
+    const before = this.#ignoreFiles.get(directory);
+    if (before !== undefined && this.#fileSystem.stat(path).size > before.length)
+      this.#fileSystem.writeFile(path, before);
   }
 
   /** A broker that was killed while taking the lock leaves a temporary file and a socket, both named after its pid. */

@@ -17,6 +17,7 @@ import { RECOVERY_POINT_CHECKPOINT } from '../log/log-files.ts';
 import { isDiskError } from '../log/storage-error.ts';
 import { CLUSTER_FILE, warnOfForeignEntries } from './directory-contents.ts';
 import { FormatError, type FormatOptions, formatStorage, readFormattedDirectories } from './format.ts';
+import { ignoreBrokerFiles } from './ignored-files.ts';
 import { METADATA_DIRECTORY } from './quorum-storage.ts';
 
 export interface NodeDirectoriesOptions {
@@ -131,6 +132,7 @@ function formatAll(options: NodeDirectoriesOptions) {
   }
   const paths = live.map(({ path }) => path);
   for (const path of paths) warnOfForeignEntries(options, path, paths);
+  for (const path of paths) ignoreBrokerFiles(fileSystem, path);
   const formatted = formatStorage({
     ...(clusterId === undefined ? {} : { clusterId }),
     fileSystem,
@@ -159,6 +161,7 @@ function addDirectory(options: NodeDirectoriesOptions, path: string, clusterId: 
     path,
     options.live.map((directory) => directory.path),
   );
+  ignoreBrokerFiles(fileSystem, path);
   const directoryId = randomUuid(random);
   writeMetaProperties(fileSystem, path, { version: 1, clusterId, nodeId, directoryId });
   // Warn, because if this directory replaces a used disk, partitions whose only replica was there have lost their data.

@@ -100,11 +100,10 @@ describe.runIf(canCreateLinks('file'))('with links (needs symbolic links)', () =
   });
 });
 
-test.each([{ tls: true }, { brokers: 2 }])('only a directory that %j creates gets a .gitignore', async (options) => {
+test.each([{ tls: true }, { brokers: 2 }])('a .gitignore that %j wrote can be deleted for good', async (options) => {
   await run(options);
   expect(fs.readFileSync(join(dataDir, '.gitignore'), 'utf8')).toMatch(/^\*$/m);
   fs.rmSync(join(dataDir, '.gitignore'));
   await run(options);
-  await run({ ...options, dataDir: outside });
-  for (const path of [folder.path, dataDir, outside]) expect(fs.readdirSync(path)).not.toContain('.gitignore');
+  for (const path of [folder.path, dataDir]) expect(fs.readdirSync(path)).not.toContain('.gitignore');
 });
