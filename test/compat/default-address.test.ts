@@ -34,7 +34,7 @@ async function projects() {
 }
 
 describe.skipIf(namespaces.kind === 'missing')(suiteTitle('a command without an address', namespaces), () => {
-  test("names another project's directory if it deletes data or moves offsets", async () => {
+  test("is refused if it would delete data or move offsets in another project's broker", async () => {
     const [owner, below, other] = await projects();
     await owner.start('');
     writeFileSync(join(other.cwd, 'login.properties'), 'client.id=a');
@@ -46,16 +46,29 @@ describe.skipIf(namespaces.kind === 'missing')(suiteTitle('a command without an 
       'consume orders --group billing --until-end',
       'groups delete billing',
       'advance 1d',
+      'produce orders --key a --tombstone',
+      'configs set --topic orders segment.ms=60000 retention.ms=1',
+      'configs remove --topic orders cleanup.policy',
+      'quotas remove producer_byte_rate --principal bob',
       'topics delete orders',
       'reset',
+      'reset --json',
       'reset --command-config login.properties',
     ]) {
-      expect((await other.stderrOf(line)).split(`started in ${owner.cwd}.`), line).toHaveLength(2);
+      const stderr = await other.stderrOf(line, { exitCode: 2 });
+      expect(stderr.split(`started in ${owner.cwd}.`), line).toHaveLength(2);
+      expect(stderr).toContain('--bootstrap localhost:9092');
     }
+    for (const line of ['topics empty orders', 'groups seek billing --topic orders --to earliest'])
+      expect(await other.stderrOf(`${line} --dry-run`)).toContain(`started in ${owner.cwd}.`);
+    const suggesting = ['configs --topic orders segment.ms=60000', { exitCode: 2 }] as const;
+    expect(await other.stderrOf(...suggesting)).toContain('-b localhost:9092');
+    expect(await owner.stderrOf(...suggesting)).not.toContain('-b localhost:9092');
     for (const line of [
       'topics',
       'consume orders --until-end',
-      'reset --json',
+      'configs --topic orders retention.ms',
+      'configs set --topic orders segment.ms=60000',
       'reset --port 9092',
       'reset --command-config address.properties',
     ]) {
@@ -65,13 +78,27 @@ describe.skipIf(namespaces.kind === 'missing')(suiteTitle('a command without an 
     for (const { stderrOf } of [owner, below]) expect(await stderrOf('reset')).toBe('');
   });
 
-  test("prints one notice if this directory has a broker too, also when it follows the other's cluster", async () => {
+  test('may change a broker that was started in the same Git repository', async () => {
+    const [owner, below, other] = await projects();
+    await below.start('');
+    await owner.stderrOf('reset');
+    mkdirSync(join(owner.cwd, '../.git'));
+    expect(await other.stderrOf('reset')).toContain(`started in ${below.cwd}.`);
+    mkdirSync(join(owner.cwd, 'data'));
+    writeFileSync(join(owner.cwd, 'data/meta.properties'), '');
+    await owner.stderrOf('reset', { exitCode: 2 });
+    writeFileSync(join(other.cwd, '.git'), 'gitdir: ../.git/worktrees/shop-2');
+    await other.stderrOf('reset', { exitCode: 2 });
+  });
+
+  test("prints one message if this directory has a broker too, also when it follows the other's cluster", async () => {
     const [owner, , other] = await projects();
     await Promise.all([owner.start('--brokers 3 --topic paid:1:3'), other.start('--port 29092')]);
-    const notice = new RegExp(`^ottla: .*started in ${owner.cwd}\\..*--bootstrap localhost:29092\\n$`);
-    expect(await other.stderrOf('topics empty paid')).toMatch(notice);
+    const notice = new RegExp(`^ottla: .*started in ${owner.cwd}\\..*--bootstrap localhost:29092.*\\n$`);
+    expect(await other.stderrOf('topics empty paid', { exitCode: 2 })).toMatch(notice);
     await owner.stderrOf('broker kill 1');
-    expect(await other.stderrOf('topics delete paid')).toMatch(notice);
+    expect(await other.stderrOf('topics delete paid', { exitCode: 2 })).toMatch(notice);
+    expect(await other.stderrOf('topics describe paid')).toMatch(notice);
   });
 
   test("advises a start only while this directory's broker is not running", async () => {
@@ -79,7 +106,7 @@ describe.skipIf(namespaces.kind === 'missing')(suiteTitle('a command without an 
     expect(await stderrOf('topics', { exitCode: 5 })).toContain('Start a broker');
     await start('--port 29092');
     for (const line of ['topics', 'topics --json', 'reset']) {
-      const stderr = await stderrOf(line, { exitCode: 5 });
+      const stderr = await stderrOf(line, { exitCode: line === 'reset' ? 2 : 5 });
       expect(stderr).toContain('localhost:29092');
       expect(stderr).not.toMatch(/Start a broker|Is the broker running/);
     }

@@ -60,6 +60,12 @@ test("a command without an address says first that this directory's broker is an
     expect(await ottla(line), line).toMatchObject({ exitCode: 0, stderr: '' });
   }
   expect(await ottla('wait', { OTTLA_BOOTSTRAP: `localhost:${port}` })).toMatchObject({ exitCode: 0, stderr: '' });
+
+  const refused = { exitCode: 2, stderr: expect.stringContaining(`--bootstrap localhost:${port + 1}`) };
+  for (const line of ['topics empty first', 'topics delete first --json', 'reset --command-config client.properties'])
+    expect(await ottla(line), line).toMatchObject(refused);
+  expect(await ottla('topics empty first --dry-run')).toMatchObject({ exitCode: 0, stdout: 'first\t0\t0\t0\n' });
+  expect(await ottla('topics delete first --bootstrap localhost:9092')).toMatchObject({ exitCode: 0 });
 });
 
 test("a command follows a killed broker into another directory's cluster only if it has no data of its own", async () => {

@@ -1,10 +1,11 @@
-/** Words the notice that says whose broker a command uses. */
+/** Words the notice that says whose broker a command uses, and the refusal to change another project's broker. */
 import { type Endpoint, formatEndpoint } from '../../config/listeners.ts';
 import { pathOutside } from '../../io/path-outside.ts';
 import { attempt } from '../../io/process-identity.ts';
+import { isInThisProject } from '../../local/whose-broker.ts';
 import { shellWord } from '../invocation.ts';
-import { disruptionOn, type Instance } from '../running-brokers.ts';
-import type { Detour, LocalBrokers } from './local-brokers.ts';
+import { disruptionOn, type Instance, isSelected } from '../running-brokers.ts';
+import { type Detour, hasOtherDataThan, type LocalBrokers } from './local-brokers.ts';
 
 interface NoticeOptions {
   readonly detour?: Detour | undefined;
@@ -30,11 +31,35 @@ export function brokerNotice(
   return flag === null ? null : `${uses}, but this directory's broker is another one. To use that broker, add ${flag}`;
 }
 
-function foreignOwner({ port }: Endpoint, instances: readonly Instance[]): Instance | undefined {
+/** Returns why a command without an address may have been meant for another broker, or null if nothing suggests that. */
+export function doubtAboutBroker(address: Endpoint, local: LocalBrokers, detour: Detour | undefined): string | null {
+  const owner = ownerOf(address, local.instances);
+  const startedIn = detour?.startedIn ?? owner?.workingDirectory;
+  const isOwn = local.instances.some((each) => isSelected(each, { kind: 'default' }));
+  const hasStoppedBroker = owner !== undefined && hasOtherDataThan(owner);
+  const isForeign = startedIn !== undefined && !isOwn && (hasStoppedBroker || !isInThisProject(startedIn));
+  if (!isForeign && local.ownAddress === null) return null;
+
+  const endpoint = formatEndpoint(address);
+  const flag = `--bootstrap ${shellWord(endpoint)}`;
+  const whose =
+    startedIn === undefined
+      ? `this directory's broker is not the one at ${endpoint}`
+      : `the broker at ${endpoint} was started in ${startedIn}`;
+  return local.ownAddress === null
+    ? `${whose}. To use that broker, add ${flag}`
+    : `${whose}. Add --bootstrap ${shellWord(local.ownAddress)} for this directory's broker, or ${flag}`;
+}
+
+function foreignOwner(address: Endpoint, instances: readonly Instance[]): Instance | undefined {
+  const owner = ownerOf(address, instances);
+  return owner !== undefined && !isWithin(owner.workingDirectory) ? owner : undefined;
+}
+
+function ownerOf({ port }: Endpoint, instances: readonly Instance[]): Instance | undefined {
   // A killed broker has released its port, and a start lists a port that another broker may have.
   const candidates = instances.filter((each) => disruptionOn(each, port) !== 'down');
-  const owner = candidates.find(({ state }) => state !== 'starting') ?? candidates[0];
-  return owner !== undefined && !isWithin(owner.workingDirectory) ? owner : undefined;
+  return candidates.find(({ state }) => state !== 'starting') ?? candidates[0];
 }
 
 /** The paths cannot be compared if the working directory was deleted. */

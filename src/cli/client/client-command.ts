@@ -16,6 +16,7 @@ export interface ClientCommand extends ConnectionArguments {
   readonly controlsCluster: boolean;
   /** Whether the command deletes data or moves offsets. */
   readonly isDestructive: boolean;
+  readonly isDryRun: boolean;
   /** False if the command works without a broker. */
   readonly usesBroker: boolean;
   /** The value of `--registry`, which may hold a password. */
@@ -47,15 +48,33 @@ const DESTRUCTIVE_COMMANDS: ReadonlySet<string> = new Set([
   'snapshot delete',
   'transactions abort',
   'acls remove',
+  'quotas remove',
   'users delete',
 ]);
+const DELETING_SETTING = /^[^=]*(retention\.(ms|bytes)|cleanup\.policy)(=|$)/;
 
-/** `words` has the names of the command and of its subcommand. */
-export function clientCommandOf(
-  words: readonly string[],
-  flags: ConnectionFlags & { readonly group?: unknown },
-  run: ClientCommand['run'],
-): ClientCommand {
+export interface TypedCommand {
+  /** The names of the command and of its subcommand. */
+  readonly words: readonly string[];
+  /** The subcommand's positional arguments. */
+  readonly args: readonly string[];
+  readonly flags: ConnectionFlags & {
+    readonly group?: unknown;
+    readonly tombstone?: boolean;
+    readonly dryRun?: boolean;
+  };
+}
+
+function isDestructive({ words, args, flags }: TypedCommand): boolean {
+  const [name, action] = words;
+  if (name === 'consume') return flags.group !== undefined;
+  if (name === 'produce') return flags.tombstone === true;
+  if (name === 'configs') return action !== 'show' && args.some((arg) => DELETING_SETTING.test(arg));
+  return DESTRUCTIVE_COMMANDS.has(words.join(' '));
+}
+
+export function clientCommandOf(typed: TypedCommand, run: ClientCommand['run']): ClientCommand {
+  const { words, flags } = typed;
   const [name] = words;
   return {
     kind: 'client',
@@ -63,7 +82,8 @@ export function clientCommandOf(
     // A health check must fail for an address that is down.
     findsCluster: name !== 'wait',
     controlsCluster: name === 'broker',
-    isDestructive: DESTRUCTIVE_COMMANDS.has(words.join(' ')) || (name === 'consume' && flags.group !== undefined),
+    isDestructive: isDestructive(typed),
+    isDryRun: flags.dryRun === true,
     usesBroker: name !== 'completion' && !(name === 'schemas' && flags.registry !== undefined),
     registryUrl: flags.registry ?? null,
     clientId: `ottla-${name}`,

@@ -7,7 +7,7 @@ import { defineAdvance } from './advance.ts';
 import { defineAdvice } from './advice.ts';
 import { defineBroker } from './broker.ts';
 import { defineChaos } from './chaos.ts';
-import { type ClientCommand, clientCommandOf, type Select } from './client-command.ts';
+import { type ClientCommand, clientCommandOf, type Select, type TypedCommand } from './client-command.ts';
 import { defineClients } from './clients.ts';
 import { defineCluster } from './cluster.ts';
 import { CLIENT_COMMANDS, type ClientCommandName } from './command-names.ts';
@@ -53,10 +53,19 @@ export function addClientCommand(
   const sharedOptions = () => command.options.filter(({ hidden }) => !hidden);
 
   const words: string[] = [name];
-  command.hook('preSubcommand', (_, chosen) => void words.push(chosen.name()));
+  let subcommand: Command | undefined;
+  command.hook('preSubcommand', (_, chosen) => {
+    subcommand = chosen;
+    words.push(chosen.name());
+  });
+  const typed = (): TypedCommand => ({
+    words,
+    args: subcommand?.args ?? [],
+    flags: { ...command.opts<ConnectionFlags>(), dryRun: subcommand?.opts()['dryRun'] === true },
+  });
   const select: Select = (run) =>
     onParsed(
-      clientCommandOf(words, command.opts<ConnectionFlags>(), async (context) => {
+      clientCommandOf(typed(), async (context) => {
         checkRepeatedFlags(context.output);
         reportTimeZones(context.output);
         await run(context);

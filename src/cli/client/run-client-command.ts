@@ -11,7 +11,7 @@ import { KAFKA_OPERATIONS } from '../../toolkit/control-api/kafka-operations.ts'
 import type { OperationTable } from '../../toolkit/control-api/operation.ts';
 import { TestkitError } from '../../toolkit/public/errors.ts';
 import type { Backend } from '../../toolkit/public/operations.ts';
-import { brokerNotice } from './broker-notice.ts';
+import { brokerNotice, doubtAboutBroker } from './broker-notice.ts';
 import type { ClientCommand } from './client-command.ts';
 import { type ClientProperties, loadClientProperties } from './client-properties.ts';
 import { VERIFICATION_SETTING } from './client-tls.ts';
@@ -42,10 +42,10 @@ export async function runClientCommand(command: ClientCommand, streams: Standard
 
   try {
     const given = await loadClientProperties(command, streams.env ?? {});
-    const bootstrap = await chooseBootstrap(command, given, output);
+    const { bootstrap, needsAddress } = await chooseBootstrap(command, given, output);
     const properties: AdvisedClient = { ...given, bootstrap, acceptsOttlaFlags: true };
     // The shell into which a command is pasted may not have the variable.
-    const address = given.usesBootstrapVariable ? given.bootstrap : command.bootstrap;
+    const address = given.usesBootstrapVariable || needsAddress ? given.bootstrap : command.bootstrap;
     output.connection = connectionFlags({ ...command, bootstrap: address });
     if (properties.tls?.trustsAnyCertificate === true) {
       output.warn(
@@ -99,20 +99,32 @@ export async function runClientCommand(command: ClientCommand, streams: Standard
   }
 }
 
-/** Also says whose broker the command reaches, in one notice, if the user may expect another one. */
+/**
+ * If the user may expect another broker, this refuses a destructive command, and otherwise says in one notice whose
+ * broker the command reaches. `needsAddress` means that a suggested command would be refused without an address.
+ */
 async function chooseBootstrap(
   command: ClientCommand,
   { bootstrap, usesDefaultAddress }: ClientProperties,
   output: Output,
-): Promise<ClientProperties['bootstrap']> {
-  const local = await findLocalBrokers(bootstrap, usesDefaultAddress && command.propertiesFile === null);
+): Promise<{ readonly bootstrap: ClientProperties['bootstrap']; readonly needsAddress: boolean }> {
+  const local = await findLocalBrokers(bootstrap, usesDefaultAddress);
   const { addresses, detour } = command.findsCluster
     ? await withClusterAddresses(bootstrap, local.instances, command)
     : { addresses: bootstrap };
-  const notice = brokerNotice(bootstrap[0]!, local, {
+  const doubt = usesDefaultAddress && command.usesBroker ? doubtAboutBroker(bootstrap[0]!, local, detour) : null;
+  if (doubt !== null && command.isDestructive && !command.isDryRun)
+    throw new TestkitError(
+      'OTTLA_INVALID_ARGUMENT',
+      `Nothing was changed, because this command has no address, and ${doubt}`,
+    );
+
+  // A file without an address may still be meant for another broker than this directory's.
+  const noticed = command.propertiesFile === null ? local : { ...local, ownAddress: null };
+  const notice = brokerNotice(bootstrap[0]!, noticed, {
     detour,
     namesOwner: command.isDestructive && usesDefaultAddress,
   });
   if (notice !== null && command.usesBroker && !command.json) output.notice(`ottla: ${notice}`);
-  return addresses;
+  return { bootstrap: addresses, needsAddress: doubt !== null };
 }

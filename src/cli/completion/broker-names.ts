@@ -30,7 +30,7 @@ export async function brokerNames(kind: NameKind, position: Position): Promise<s
   const { Readable, Writable } = process.getBuiltinModule('node:stream');
   const discarded = new Writable({ write: (_chunk, _encoding, done) => done() });
   const streams = { stdin: Readable.from([]), stdout: discarded, stderr: discarded, env: process.env };
-  await runClientCommand(clientCommandOf(['completion'], flags, run), streams);
+  await runClientCommand(clientCommandOf({ words: ['completion'], args: [], flags }, run), streams);
   // Any client can choose a name, which must neither act on the terminal nor pass for a flag.
   return names.filter((name) => /^[^-]/.test(name) && printable(name) === name);
 }
