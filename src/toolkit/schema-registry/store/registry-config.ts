@@ -4,8 +4,13 @@ import type { CompatibilityLevel } from '../../public/schemas.ts';
 import { asMetadata, asRuleSet, type Metadata, type RuleSet } from './data-contracts.ts';
 import { asBoolean, asOneOf, asString, definedFields, type Fields, optional } from './json-fields.ts';
 
-/** READONLY_OVERRIDE on a context makes its subjects read-only whatever their own modes are. */
-const MODES = ['READWRITE', 'READONLY', 'READONLY_OVERRIDE', 'IMPORT'] as const;
+/**
+ * READONLY_OVERRIDE on a context makes its subjects read-only whatever their own modes are. With FORWARD, Confluent's
+ * registry passes writes to another one. Ottla has no other, so it accepts them itself.
+ */
+const MODES = ['READWRITE', 'READONLY', 'READONLY_OVERRIDE', 'IMPORT', 'FORWARD'] as const;
+/** LOGICAL acts as STRICT. Confluent's registry adds the rules of Flink's and Iceberg's types to it. */
+const COMPATIBILITY_POLICIES = ['STRICT', 'LENIENT', 'LOGICAL'] as const;
 
 export type Mode = (typeof MODES)[number];
 
@@ -16,7 +21,7 @@ export interface RegistryConfig {
   readonly validateFields?: boolean;
   readonly validateRules?: boolean;
   readonly compatibilityLevel?: CompatibilityLevel;
-  readonly compatibilityPolicy?: 'STRICT' | 'LENIENT';
+  readonly compatibilityPolicy?: (typeof COMPATIBILITY_POLICIES)[number];
   /** The name of a metadata property. Only versions that agree in it are compared. */
   readonly compatibilityGroup?: string;
   readonly defaultMetadata?: Metadata;
@@ -33,7 +38,7 @@ export function readConfig(fields: Fields, levelField: 'compatibility' | 'compat
     validateFields: optional(fields, 'validateFields', asBoolean),
     validateRules: optional(fields, 'validateRules', asBoolean),
     compatibilityLevel: optional(fields, levelField, asOneOf(COMPATIBILITY_LEVELS)),
-    compatibilityPolicy: optional(fields, 'compatibilityPolicy', asOneOf(['STRICT', 'LENIENT'] as const)),
+    compatibilityPolicy: optional(fields, 'compatibilityPolicy', asOneOf(COMPATIBILITY_POLICIES)),
     compatibilityGroup: optional(fields, 'compatibilityGroup', asString),
     defaultMetadata: optional(fields, 'defaultMetadata', asMetadata),
     overrideMetadata: optional(fields, 'overrideMetadata', asMetadata),

@@ -70,6 +70,19 @@ test.each([{}, { brokers: 3 }])('has the same content, also after a reset: %j', 
   expect(await contentOf(broker)).toEqual(expected);
 });
 
+test('a registry that forwards its writes to another one is writable here', async () => {
+  const forwarding = { ...JSON.parse(text), modes: [{ mode: 'FORWARD' }, { subject: ':.__GLOBAL:', mode: 'FORWARD' }] };
+  const broker = await start({ schemaExport: file('forward.json', JSON.stringify(forwarding)) });
+  expect((await register(broker.schemaRegistryUrl, 'new', '"string"')).json.id).toBe(951);
+});
+
+test("a config with the settings of Confluent's newer releases keeps its level", async () => {
+  const config = { compatibilityLevel: 'FULL', compatibilityPolicy: 'LOGICAL' };
+  const configs = [{ ...config, validateNewSchemas: true, aliasForDeks: 'other' }];
+  const broker = await start({ schemaExport: file('logical.json', JSON.stringify({ ...JSON.parse(text), configs })) });
+  expect((await call(broker.schemaRegistryUrl, 'GET /config')).json).toMatchObject(config);
+});
+
 test("a project's schemas and seeds use the export, which may be UTF-16", async () => {
   file('wide.json', Buffer.from(`\ufeff${text.replaceAll('\n', '\r\n')}`, 'utf16le'));
   file('refund.avsc', withMoney('Refund'));
