@@ -9,6 +9,8 @@
 
 /** The software name of Ottla's brokers and commands. */
 export const OWN_SOFTWARE_NAME = 'ottla';
+/** The client ID of the requests that a command sends for its own information, which must not use up a test's fault. */
+export const LOOKUP_CLIENT_ID = 'ottla-lookup';
 
 /** The highest versions that these libraries send. kafka-go's Writer and Reader have separate protocol code. */
 const KAFKAJS = { produce: 7, metadata: 6, joinGroup: 5 } as const;

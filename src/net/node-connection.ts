@@ -333,7 +333,7 @@ export class NodeConnection implements NodeClient {
   ): void {
     const correlationId = this.#nextCorrelationId;
     this.#nextCorrelationId = (this.#nextCorrelationId + 1) & 0x7fff_ffff;
-    const header = { apiVersion, correlationId, clientId: this.#options.clientId };
+    const header = { apiVersion, correlationId, clientId: request?.options.clientId ?? this.#options.clientId };
     const chunks = frameRequest(schema, header, body);
     this.#inFlight.push({
       correlationId,

@@ -18,6 +18,8 @@ export interface SendOptions<Req extends MessageSchema> {
   readonly body: InputOf<Req> | ((apiVersion: number) => InputOf<Req>);
   /** The time allowed from the call to the response. Defaults to the client's request timeout. */
   readonly timeoutMs?: number;
+  /** Defaults to the client ID of the connection. */
+  readonly clientId?: string;
   /** Sends the newest version although ApiVersions does not list the API. Only Ottla's private API needs this. */
   readonly isUnlisted?: boolean;
 }

@@ -14,7 +14,7 @@ type NewRecord struct {
 	// null, so a nil Value is a tombstone.
 	Key, Value any
 	Headers    []Header
-	// Partition defaults to the one that the Java client would choose for the key, and to 0 without a key.
+	// Partition defaults to the one that the partitioner chooses for the key, and to 0 without a key.
 	Partition *int
 	// Timestamp defaults to the current time.
 	Timestamp time.Time

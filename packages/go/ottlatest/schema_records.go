@@ -22,8 +22,8 @@ type ProduceOptions struct {
 	Compression string
 	// Spread distributes the records that have neither a key nor a partition round-robin. By default they go to partition 0.
 	Spread bool
-	// Partitioner hashes keys like java (the default, as in franz-go), librdkafka or sarama, or like a value of
-	// librdkafka's partitioner setting. It must match the topic's other producers, or a tombstone misses its key.
+	// Partitioner hashes keys like java (as in franz-go), librdkafka or sarama, or like a value of
+	// librdkafka's partitioner setting. It defaults to the one that the topic's newest keys agree with, or else to java.
 	Partitioner string
 }
 

@@ -157,11 +157,7 @@ export const BUILDERS: Record<string, Builder> = {
   NewSchema: { of: ['registerSchema', 'checkSchema'] },
   NewTopic: { of: ['createTopic'] },
   PageQuery: { of: ['browseRecords', 'exportRecords'], skip: ['encoding'], notes: PAGE },
-  ProduceOptions: {
-    of: ['produce'],
-    skip: ['body'],
-    notes: { partitioner: "It must match the topic's other producers, or a tombstone misses its key." },
-  },
+  ProduceOptions: { of: ['produce'], skip: ['body'] },
   QuotaEntity: { of: ['setQuotas'], skip: ['quotas'] },
   RecordQuery: { of: ['records'], skip: ['encoding'], notes: { filter: 'An example is `value.total > 10`.' } },
   ResetOptions: { of: ['reset'], notes: { deleteTopics: 'Emptying them is safe for connected consumers.' } },

@@ -2,28 +2,23 @@
 import { Option } from 'commander';
 import { quoted } from '../../base/phrases.ts';
 import { suggestion } from '../../toolkit/client/checked-input.ts';
-import {
-  CLIENT_PARTITIONERS,
-  otherPartitionerNote,
-  PARTITIONERS,
-  partitionersThatFit,
-} from '../../toolkit/client/records/partitioner.ts';
-import { Reader } from '../../toolkit/client/records/reader.ts';
+import { PARTITIONERS } from '../../toolkit/client/records/partitioner.ts';
 import { TestkitError } from '../../toolkit/public/errors.ts';
 import type { Partitioner } from '../../toolkit/public/schemas.ts';
 import type { Context } from './context.ts';
 import { oneOf } from './flag-values.ts';
 
 export const PARTITIONER_HELP =
-  'Clients hash keys differently, and a record replaces or deletes a key only in\n' +
-  "its own partition. Set --partitioner to the client of the topic's other\n" +
-  'producers. It also takes the values of "partitioner" in librdkafka, and follows\n' +
-  'that setting in --command-config.';
+  "Clients hash keys differently, so keys follow the partitioner that the topic's\n" +
+  'newest keys agree with, or else java. --partitioner overrides that. It also\n' +
+  'takes the values of "partitioner" in librdkafka, and follows that setting in\n' +
+  '--command-config.';
 
 export function partitionerOption(): Option {
-  return new Option('--partitioner <name>', 'hash keys like java (the default), librdkafka (kcat) or sarama').argParser(
-    oneOf(PARTITIONERS),
-  );
+  return new Option(
+    '--partitioner <name>',
+    "hash keys like java, librdkafka (kcat) or sarama (default: like the topic's newest keys, or java)",
+  ).argParser(oneOf(PARTITIONERS));
 }
 
 /** Only the commands that write check these settings, so that the others work with any producer's file. */
@@ -41,25 +36,7 @@ export function configuredPartitioner({ properties, output }: Context): Partitio
   throw new TestkitError('OTTLA_INVALID_CONFIG', `--command-config ${path}: ${problem}`);
 }
 
-/** A tombstone in the wrong partition deletes nothing, so the default is compared with a sample of the topic. */
-export async function warnOfStrayTombstones(
-  { session, output }: Context,
-  { topic, partitioner }: { topic: string; partitioner: Partitioner | undefined },
-): Promise<void> {
+export function warnOfStrayTombstones({ output }: Context, partitioner: Partitioner | undefined): void {
   if (partitioner === 'random')
     output.warn('The partitioner "random" ignores keys, so a tombstone may delete nothing.');
-  if (partitioner !== undefined) return;
-  try {
-    const { partitions } = await session.client.topic(topic);
-    if (partitions.length === 1) return;
-    const reader = await Reader.open(session, { topic }, 0);
-    const records = await reader.poll({ waitMs: 0, retryMs: 0 });
-    // Earlier tombstones may have missed their keys too.
-    const values = records.filter(({ value }) => value !== null);
-    const note = otherPartitionerNote(topic, partitionersThatFit(CLIENT_PARTITIONERS, values, partitions.length));
-    if (note !== null) output.warn(`The tombstones may delete nothing. ${note}`);
-  } catch (error) {
-    // The user may be allowed to write but not to read.
-    if (!(error instanceof TestkitError)) throw error;
-  }
 }

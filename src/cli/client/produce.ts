@@ -77,12 +77,9 @@ export function defineProduce(produce: Command, select: Select): void {
     .option('-z, --compression <codec>', 'none (the default), gzip, snappy, lz4 or zstd', oneOf(compressionTypes))
     .option('--timestamp <time>', 'the time of every record, such as 2026-01-31T12:00Z, or an age such as 10m', timeMs)
     .addOption(
-      textOnly(
-        new Option(
-          '--tombstone',
-          'write a null value for --key, or for each key in the input; it deletes a key only with the right --partitioner',
-        ),
-      ).conflicts('keySeparator'),
+      textOnly(new Option('--tombstone', 'write a null value for --key, or for each key in the input')).conflicts(
+        'keySeparator',
+      ),
     )
     .addOption(textOnly(new Option('--null <text>', 'write null for a key or value that equals this text')))
     .addOption(
@@ -190,8 +187,7 @@ async function writeAll(
       output.notice(`This command has created topic ${quoted(topic)}.`);
     else output.warn(`${missing.message} This command has created ${quoted(topic)}.`);
   }
-  if (flags.tombstone === true && flags.partition === undefined)
-    await warnOfStrayTombstones(context, { topic, partitioner });
+  if (flags.tombstone === true) warnOfStrayTombstones(context, partitioner);
 
   const parseText = recordParser(flags);
   const warnOfSchemaId = schemaIdWarner(output, flags);

@@ -4,6 +4,7 @@
  */
 
 import { pause, unlessAborted, type Waits } from '../../base/abortable-waits.ts';
+import { LOOKUP_CLIENT_ID } from '../../base/client-traits.ts';
 import type { Clock } from '../../base/clock.ts';
 import { quoted } from '../../base/phrases.ts';
 import type { Operation, ResourceType } from '../../security/authorization/acl-types.ts';
@@ -51,6 +52,8 @@ interface ClusterClientOptions extends Waits {
   readonly insight?: BrokerInsight;
   /** A client that runs for long notes the cluster's brokers here, and tries them if no bootstrap address responds. */
   readonly knownBrokers?: Map<number, BrokerAddress>;
+  /** Replaces the client ID of the connections. */
+  readonly clientId?: string;
 }
 
 export type TopicMetadata = MetadataResponse['topics'][number];
@@ -71,6 +74,11 @@ export class ClusterClient {
 
   get insight(): BrokerInsight | undefined {
     return this.#options.insight;
+  }
+
+  /** Returns a client with the same connections, whose requests only a fault that names their client ID can hit. */
+  forLookups(): ClusterClient {
+    return new ClusterClient({ ...this.#options, clientId: LOOKUP_CLIENT_ID });
   }
 
   /** Whether a request is known to be denied. An optional request is then omitted, because every denial is logged. */
@@ -114,10 +122,14 @@ export class ClusterClient {
   }
 
   /** Returns the metadata of the given topics, or of all topics for null. */
-  async metadata(topics: readonly string[] | null, { create = false } = {}): Promise<MetadataResponse> {
+  async metadata(
+    topics: readonly string[] | null,
+    { create = false, withOperations = false } = {},
+  ): Promise<MetadataResponse> {
+    const query = { topics: topics?.map((name) => ({ name })) ?? null, allowAutoTopicCreation: create };
     const { body } = await this.sendToAny(
       { request: metadataRequest, response: metadataResponse },
-      { body: { topics: topics?.map((name) => ({ name })) ?? null, allowAutoTopicCreation: create } },
+      { body: (version) => ({ ...query, includeTopicAuthorizedOperations: withOperations && version >= 8 }) },
     );
     for (const broker of body.brokers) this.#addresses.set(broker.nodeId, broker);
     return body;
@@ -188,10 +200,10 @@ export class ClusterClient {
     exchange: Exchange<Req, Res>,
     options: SendOptions<Req>,
   ): Promise<Answer<Res>> {
-    const { signal } = this.#options;
+    const { signal, clientId } = this.#options;
     signal.throwIfAborted();
     try {
-      return await unlessAborted(sender.send(exchange, options), signal);
+      return await unlessAborted(sender.send(exchange, clientId ? { ...options, clientId } : options), signal);
     } catch (cause) {
       if (cause instanceof NodeUnavailableError) throw new TestkitError('OTTLA_UNREACHABLE', cause.message, { cause });
       if (cause instanceof NodeVersionError) throw missingApiError(exchange.request, cause);

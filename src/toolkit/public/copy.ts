@@ -23,7 +23,7 @@ export interface CopyOptions {
   readonly max?: number;
   /** Writes each record to the partition of the same number. By default, the key chooses the partition. */
   readonly keepPartitions?: boolean;
-  /** Defaults to `java`. It should match the target's other producers. `keepPartitions` takes precedence. */
+  /** Defaults to the one that the target's newest keys agree with, or else to `java`. `keepPartitions` takes precedence. */
   readonly partitioner?: Partitioner;
   /** By default, a copy gets the current time, so that retention does not delete it at once. */
   readonly keepTimestamps?: boolean;

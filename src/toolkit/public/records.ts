@@ -14,7 +14,7 @@ export interface NewRecord {
   readonly value: unknown;
   /** An object, or a list of `[name, value]` pairs if a name is repeated. */
   readonly headers?: Readonly<Record<string, unknown>> | readonly (readonly [string, unknown])[];
-  /** Defaults to the partition that the Java client would choose for the key, and to 0 for a record without a key. */
+  /** Defaults to the partition that the partitioner chooses for the key, and to 0 for a record without a key. */
   readonly partition?: number;
   /** A `Date`, or milliseconds since the epoch. Defaults to the current time. */
   readonly timestamp?: number | bigint | Date;

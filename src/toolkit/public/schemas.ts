@@ -99,7 +99,7 @@ export interface ProduceOptions {
   readonly compression?: 'none' | 'gzip' | 'snappy' | 'lz4' | 'zstd';
   /** Distributes the records that have neither a key nor a partition round-robin. By default they go to partition 0. */
   readonly spread?: boolean;
-  /** Defaults to `java`. It must match the topic's other producers, or a tombstone misses its key. */
+  /** Defaults to the partitioner that the topic's newest keys agree with, or else to `java`. */
   readonly partitioner?: Partitioner;
   /** A subject, whose latest version is used, or the id of a schema. */
   readonly keySchema?: string | number;

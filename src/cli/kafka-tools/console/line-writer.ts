@@ -55,7 +55,7 @@ export class LineWriter {
     const isRoundRobin = partitioner.endsWith('RoundRobinPartitioner');
     this.#session = session;
     this.#options = options;
-    this.#producer = new Producer(session, { acks, isIdempotent, compression });
+    this.#producer = new Producer(session, { acks, isIdempotent, compression, partitioner: 'java' });
     this.#ignoresKeys =
       choiceOf(settings, 'partitioner.ignore.keys', ['false', 'true']) === 'true' || partitioner !== PARTITIONERS[0];
     this.#lingerMs = countOf(settings, 'linger.ms', 0);

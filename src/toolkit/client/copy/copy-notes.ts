@@ -5,7 +5,7 @@ import { otherPartitionerNote } from '../records/partitioner.ts';
 import { blockedSentence } from '../records/pending-markers.ts';
 import type { CopyProgress } from './copy-cursor.ts';
 
-export function copyNotes(topic: string, { blocked, deletions, partitioners }: CopyProgress): string[] {
+export function copyNotes(topic: string, { blocked, deletions, sampled, partitioners }: CopyProgress): string[] {
   const notes: string[] = [];
   if (blocked.length > 0) notes.push(`${blockedSentence(topic, blocked)} The copy leaves them out.`);
   if (deletions.length > 0) {
@@ -15,6 +15,6 @@ export function copyNotes(topic: string, { blocked, deletions, partitioners }: C
     );
     notes.push(`The copy leaves out what was deleted from topic ${quoted(topic)} before it could be read: ${places}.`);
   }
-  const doubt = otherPartitionerNote(topic, partitioners);
+  const doubt = sampled === null ? otherPartitionerNote(topic, partitioners) : null;
   return doubt === null ? notes : [...notes, doubt];
 }

@@ -139,7 +139,7 @@ async function copyStep(
     const records = await reader.read();
     const readAtMs = session.clock.monotonicMs();
     const matches = (await matcher.select(records.filter(isInRange))).slice(0, max - progress.copied);
-    await writer.write(matches);
+    await writer.write(matches, progress);
     const { scanned, deletions } = reader.advance();
     progress.copied += matches.length;
     progress.scanned += scanned;

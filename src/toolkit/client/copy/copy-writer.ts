@@ -10,6 +10,7 @@ import { checkRecords } from '../records/batch-plan.ts';
 import type { EncodedRecord } from '../records/encoded-record.ts';
 import { recordSize } from '../records/fetched-batches.ts';
 import { IdleProducers } from '../records/idle-producers.ts';
+import { isHashed, sampledPartitioner } from '../records/key-sample.ts';
 import { partitionOf } from '../records/partitioner.ts';
 import { Producer } from '../records/producer.ts';
 import {
@@ -19,6 +20,7 @@ import {
   type TargetTopic,
   targetTopics,
 } from '../records/target-topics.ts';
+import type { CopyProgress } from './copy-cursor.ts';
 import { longerRetention } from './copy-retention.ts';
 
 interface Source {
@@ -45,10 +47,10 @@ export class CopyWriter {
     this.#source = source;
   }
 
-  async write(records: readonly RecordData[]): Promise<void> {
+  async write(records: readonly RecordData[], progress: Pick<CopyProgress, 'sampled'>): Promise<void> {
     if (records.length === 0) return;
     const session = this.#session;
-    const { to, partitioner, dryRun } = this.#options;
+    const { to, partitioner: named, dryRun } = this.#options;
     if (dryRun === true) this.#preview ??= await previewTarget(session, to);
     const { metadata, batchBytesMax } = this.#preview ?? (await this.#findTarget());
     // A topic that a dry run has not created has no partitions.
@@ -58,6 +60,9 @@ export class CopyWriter {
     }
 
     const copies = this.#copiesOf(records, this.partitionCount ?? 1);
+    if (named === undefined && progress.sampled === undefined && copies.some(isHashed))
+      progress.sampled = await sampledPartitioner(session, metadata, copies);
+    const partitioner = named ?? progress.sampled ?? 'java';
     // Such a record may have fitted its topic only because its batch was compressed.
     const hasLarge = records.some((record) => recordSize(record) > (batchBytesMax ?? 1024 * 1024) / 2);
     const compression = hasLarge ? 'gzip' : 'none';

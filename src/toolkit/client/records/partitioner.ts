@@ -1,11 +1,24 @@
 /** Chooses a record's partition. */
 import { quoted } from '../../../base/phrases.ts';
-import type { RecordData } from '../../public/records.ts';
 import type { Partitioner } from '../../public/schemas.ts';
+
+export interface KeyPlace {
+  readonly key: Buffer | null;
+  readonly partition: number;
+}
 
 const SEED = 0x9747b28c;
 const MULTIPLIER = 0x5bd1e995;
 const NO_BYTES = Buffer.alloc(0);
+
+/** Each says how many times more likely the places of keys are with a partitioner than by chance. */
+const ODDS = {
+  /** The factor for a key that is not where the partitioner would put it, such as one with a named partition. */
+  stray: 0.01,
+  sufficient: 30,
+  /** Older keys no longer count, because the producers or the partition count may have changed since. */
+  certain: 1e6,
+} as const;
 
 const HASHES: Readonly<Record<Partitioner, ((key: Buffer) => number) | null>> = {
   java: positiveMurmur2,
@@ -38,7 +51,7 @@ export function partitionOf(
 /** Returns the candidates that would have put every key where it is. librdkafka does not hash an empty key. */
 export function partitionersThatFit(
   candidates: readonly Partitioner[],
-  records: readonly RecordData[],
+  records: readonly KeyPlace[],
   partitionCount: number,
 ): Partitioner[] {
   return candidates.filter((name) =>
@@ -46,12 +59,30 @@ export function partitionersThatFit(
   );
 }
 
-/** Returns null unless the keys of a topic rule out the default, and fit another partitioner. */
+/** Returns the partitioner that explains distinct keys, given newest first, unless chance may explain them too. */
+export function evidentPartitioner(places: readonly KeyPlace[], partitionCount: number): Partitioner | null {
+  const candidates = CLIENT_PARTITIONERS.map((name) => ({ name, odds: 1 }));
+  let best = candidates[0]!;
+  for (const { key, partition } of places) {
+    for (const each of candidates)
+      each.odds *= partitionOf(key, partitionCount, each.name) === partition ? partitionCount : ODDS.stray;
+    best = candidates.reduce((one, other) => (other.odds > one.odds ? other : one));
+    if (best.odds >= ODDS.certain) break;
+  }
+  return best.odds >= ODDS.sufficient ? best.name : null;
+}
+
+/** Keys that are too few to be evidence for other writes still decide a write that replaces or deletes them. */
+export function partitionerOfRepeatedKeys(places: readonly KeyPlace[], partitionCount: number): Partitioner | null {
+  return places.length === 0 ? null : (partitionersThatFit(CLIENT_PARTITIONERS, places, partitionCount)[0] ?? null);
+}
+
+/** Returns null unless the keys of a copy's source rule out Java's partitioner, and fit another partitioner. */
 export function otherPartitionerNote(topic: string, fitting: readonly Partitioner[]): string | null {
   if (fitting.length === 0 || fitting.includes('java')) return null;
   return (
     `The keys that were read from topic ${quoted(topic)} are partitioned as by ${fitting.join(' or ')}, ` +
-    'but the default partitioner is java. Set the partitioner to keep each key in one partition.'
+    "but the target's keys showed no partitioner, so the copy uses java. Set the partitioner if its producers use another."
   );
 }
 

@@ -22,7 +22,8 @@ import { type PlannedBatch, planBatches, recordInput } from './batch-plan.ts';
 import { compressedBatch } from './compressed-batch.ts';
 import type { EncodedRecord } from './encoded-record.ts';
 import { IdleProducers, type ProducerIdentity } from './idle-producers.ts';
-import { targetTopics } from './target-topics.ts';
+import { isHashed, sampledPartitioner } from './key-sample.ts';
+import { type TargetTopic, targetTopics } from './target-topics.ts';
 
 export interface TopicRecords {
   readonly topic: string;
@@ -35,6 +36,7 @@ export interface WriteOptions {
   readonly compression?: CompressionType | undefined;
   /** Distributes the records that have neither a key nor a partition round-robin. */
   readonly spread?: boolean | undefined;
+  /** Defaults to the one that the topic's newest keys agree with, or else to Java's. */
   readonly partitioner?: Partitioner | undefined;
   /** With 1, the leader does not wait for its followers. Defaults to -1, which stands for all in-sync replicas. */
   readonly acks?: -1 | 1;
@@ -89,6 +91,8 @@ export class Producer {
   readonly #compression: CompressionType;
   readonly #spreads: boolean;
   readonly #partitioner: Partitioner | undefined;
+  /** Each topic is sampled once, so that a long input does not change its partitioner halfway. */
+  readonly #sampled = new Map<string, Partitioner>();
   readonly #acks: number;
   readonly #isIdempotent: boolean;
 
@@ -153,7 +157,7 @@ export class Producer {
       const options = {
         nameOf: input.nameOf ?? nameByIndex,
         compression: this.#compression,
-        partitioner: this.#partitioner,
+        partitioner: this.#partitioner ?? (await this.#partitionerOf(topic, input.records)),
         nextPartition,
       };
       const planned = async () => runTimeSliced(planBatches(topic, input.records, options), budget);
@@ -176,6 +180,12 @@ export class Producer {
       }
     }
     return queues;
+  }
+
+  async #partitionerOf({ name, metadata }: TargetTopic, records: readonly EncodedRecord[]): Promise<Partitioner> {
+    if (!this.#sampled.has(name) && records.some(isHashed))
+      this.#sampled.set(name, (await sampledPartitioner(this.#session, metadata, records)) ?? 'java');
+    return this.#sampled.get(name) ?? 'java';
   }
 
   #newIdentity(inputs: readonly TopicRecords[]): Promise<ProducerIdentity> {

@@ -5,6 +5,7 @@
  * `verifyFaults` still finds it.
  */
 
+import { LOOKUP_CLIENT_ID } from '../../../base/client-traits.ts';
 import { evictOldest } from '../../../base/evict-oldest.ts';
 import type { RegistryResponse } from '../../client/schemas/registry-transport.ts';
 import { TestkitError } from '../../public/errors.ts';
@@ -108,6 +109,7 @@ class BrokerFaults implements FaultSource {
     for (const fault of this.#installed.values()) {
       if (!fault.isActive || fault.rule.disk !== undefined) continue;
       if (seen.api === REGISTRY_API && fault.rule.api !== REGISTRY_API) continue;
+      if (seen.clientId === LOOKUP_CLIENT_ID && fault.rule.clientId !== LOOKUP_CLIENT_ID) continue;
       const matching = matchingSubjects(fault.rule, seen);
       if (matching.length > 0) matches.push({ fault, subjects: matching });
       else if (hitCount(fault.counts) === 0) fault.nearestMiss = nearerMiss(fault.rule, seen, fault.nearestMiss);

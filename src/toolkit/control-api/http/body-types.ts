@@ -51,7 +51,7 @@ export interface NewRecordBody {
   value?: unknown;
   valueBase64?: string | null;
   headers?: Record<string, unknown> | (NewHeader | unknown[])[];
-  /** Defaults to the Java client's choice for the key. */
+  /** Defaults to the partitioner's choice for the key. */
   partition?: number;
   /** Milliseconds since the epoch. */
   timestamp?: number;

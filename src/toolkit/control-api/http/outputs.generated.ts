@@ -259,7 +259,7 @@ export const TYPES = {
           },
         ],
       },
-      partition: { type: 'integer', description: "Defaults to the Java client's choice for the key." },
+      partition: { type: 'integer', description: "Defaults to the partitioner's choice for the key." },
       timestamp: { type: 'integer', description: 'Milliseconds since the epoch.' },
     },
     required: [],

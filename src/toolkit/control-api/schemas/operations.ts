@@ -39,7 +39,7 @@ export function newSchemaFields() {
 export const partitionerField = () =>
   optional(
     v.picklist(PARTITIONERS),
-    "Hashes keys like this client, or like this value of librdkafka's setting. Defaults to java.",
+    "Hashes keys like this client, or like this value of librdkafka's setting. Defaults to the partitioner that the topic's newest keys agree with, or else to java.",
   );
 
 function schemaFields(verb: 'Encodes' | 'Decodes') {

@@ -56,12 +56,11 @@ test.each([
   expect([await placesIn('librdkafka'), await placesIn('copies')]).toEqual([AS_KCAT, AS_KCAT]);
 });
 
-test('the default is reported only where the keys contradict it', async () => {
+test('a copy to a topic without keys uses java, and says if the source has another partitioner', async () => {
   const note = expect.stringContaining('partitioned as by librdkafka');
   const { stdout, stderr } = await cli('copy librdkafka copies --json');
   expect([JSON.parse(stdout).notes, stderr]).toEqual([[note], note]);
-  expect(await tombstones()).toMatchObject({ exitCode: 0, stderr: note });
-  expect(await cli('produce copies --tombstone key-1')).toMatchObject({ exitCode: 0, stderr: '' });
+  expect(await placesIn('copies')).not.toEqual(AS_KCAT);
   await broker.createTopic('single', { partitions: 1 });
   expect(await broker.copyRecords('librdkafka', { to: 'single', max: 12 })).not.toHaveProperty('notes');
 });

@@ -36,7 +36,8 @@ class RecordsApi(BaseApi):
         Protobuf message defaults to the schema's first. `schema_id_in="header"` names the schema in a header.
 
         Records with neither a key nor a partition go to partition 0, or with `spread` to all partitions round-robin.
-        Keys are hashed as by the Java client. `partitioner="librdkafka"` matches confluent-kafka instead.
+        Keys are hashed like the topic's newest keys, or else as by the Java client. `partitioner="librdkafka"`
+        always matches confluent-kafka.
         """
         return self._port.call(
             "produce",

@@ -76,9 +76,10 @@ public final class CopyOptions extends Fields {
   }
 
   /**
-   * Hashes keys like this client, or like this value of librdkafka's setting. Defaults to java. The values are {@code
-   * java}, {@code librdkafka}, {@code sarama}, {@code consistent}, {@code consistent_random}, {@code murmur2}, {@code
-   * murmur2_random}, {@code fnv1a}, {@code fnv1a_random}, {@code random}. See {@link ProduceOptions#partitioner}.
+   * Hashes keys like this client, or like this value of librdkafka's setting. Defaults to the partitioner that the
+   * topic's newest keys agree with, or else to java. The values are {@code java}, {@code librdkafka}, {@code sarama},
+   * {@code consistent}, {@code consistent_random}, {@code murmur2}, {@code murmur2_random}, {@code fnv1a}, {@code
+   * fnv1a_random}, {@code random}. See {@link ProduceOptions#partitioner}.
    */
   public CopyOptions partitioner(String partitioner) {
     set("partitioner", partitioner);

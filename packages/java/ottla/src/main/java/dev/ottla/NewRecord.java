@@ -92,7 +92,7 @@ public final class NewRecord extends Fields {
     return this;
   }
 
-  /** Sets the partition. By default, the key chooses it as in the Java client, and a record without a key goes to 0. */
+  /** Sets the partition. By default, the partitioner chooses it for the key, and a record without a key goes to 0. */
   public NewRecord partition(int partition) {
     set("partition", partition);
     return this;

@@ -39,10 +39,10 @@ public final class ProduceOptions extends Fields {
   }
 
   /**
-   * Hashes keys like this client, or like this value of librdkafka's setting. Defaults to java. The values are {@code
-   * java}, {@code librdkafka}, {@code sarama}, {@code consistent}, {@code consistent_random}, {@code murmur2}, {@code
-   * murmur2_random}, {@code fnv1a}, {@code fnv1a_random}, {@code random}. It must match the topic's other producers, or
-   * a tombstone misses its key.
+   * Hashes keys like this client, or like this value of librdkafka's setting. Defaults to the partitioner that the
+   * topic's newest keys agree with, or else to java. The values are {@code java}, {@code librdkafka}, {@code sarama},
+   * {@code consistent}, {@code consistent_random}, {@code murmur2}, {@code murmur2_random}, {@code fnv1a}, {@code
+   * fnv1a_random}, {@code random}.
    */
   public ProduceOptions partitioner(String partitioner) {
     set("partitioner", partitioner);
