@@ -4,7 +4,7 @@ import { TestkitError } from '../../toolkit/public/errors.ts';
 import type { Output } from './output.ts';
 
 /** These would change other data than the user has selected. Scripts may rely on the last value in the other commands. */
-const STRICT_COMMANDS = ['copy', 'trim', 'empty', 'abort'];
+const STRICT_COMMANDS = ['copy', 'trim', 'empty', 'abort', 'seek'];
 
 /** Watches the flags that are defined so far. The result refuses or warns, and must be called after parsing. */
 export function watchRepeatedFlags(root: Command): (output: Output) => void {

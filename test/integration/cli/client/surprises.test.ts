@@ -15,14 +15,15 @@ test.each([
   'consume orders -e --filter false --filter true',
   'copy orders retry --search b --search a',
   'topics empty orders --partition 1 --partition 0',
+  'groups seek g --topic dlq --topic orders --to latest',
 ])('refuses %s', async (line) => {
   expect(await cli(line)).toMatchObject({ exitCode: 2, stderr: expect.stringContaining('only once') });
 });
 
 test('warns of another repeated flag, unless it is repeatable', async () => {
-  expect(await cli('groups seek g --topic dlq --topic orders --to latest')).toMatchObject({
+  expect(await cli('consume orders -e --max 2 --max 1')).toMatchObject({
     exitCode: 0,
-    stderr: expect.stringContaining('--topic is given more than once'),
+    stderr: expect.stringContaining('--max is given more than once'),
   });
   expect(await cli('produce retry b --header a=1 --header b=2')).toMatchObject({ exitCode: 0, stderr: '' });
 });
