@@ -4,11 +4,13 @@ import { type Command, InvalidArgumentError } from 'commander';
 import { quoted } from '../../base/phrases.ts';
 import { ottlaClient, wording } from '../../base/suggestion.ts';
 import { suggestion } from '../../toolkit/client/checked-input.ts';
+import { nullIfDenied } from '../../toolkit/client/configs/config-target.ts';
 import { testkitError } from '../../toolkit/client/request-errors.ts';
 import type { ConfigChanges, GroupConfigEntry } from '../../toolkit/public/configs.ts';
 import { TestkitError } from '../../toolkit/public/errors.ts';
 import { addExamples, defaultSubcommand, type Select } from './client-command.ts';
 import type { Context } from './context.ts';
+import { addIfExistsFlag, type RemovalFlags, removedNames } from './removed-names.ts';
 
 type Target = { topic: string } | { group: string } | { broker: string };
 
@@ -48,16 +50,14 @@ export function defineConfigs(configs: Command, select: Select): void {
           configs.error(`error: setting ${index + 1} must be of the form name=value, such as retention.ms=60000.`);
         return [pair.slice(0, equals), pair.slice(equals + 1)];
       });
-      selectFor((context, target) => change(context, target, Object.fromEntries(entries), 'set'));
+      selectFor((context, target) => set(context, target, Object.fromEntries(entries)));
     });
 
-  configs
-    .command('remove <name...>')
+  addIfExistsFlag(configs.command('remove <name...>'))
     .description('remove settings, so that they inherit their values again')
-    .action((names: string[]) => {
+    .action((names: string[], flags: RemovalFlags) => {
       if (names.some((name) => name.includes('='))) configs.error('error: give the names to remove without values.');
-      const changes = Object.fromEntries(names.map((name) => [name, null]));
-      selectFor((context, target) => change(context, target, changes, 'removed'));
+      selectFor((context, target) => remove(context, target, names, flags));
     });
 
   addExamples(configs, [
@@ -108,17 +108,29 @@ async function show(context: Context, target: Target, names: readonly string[], 
   );
 }
 
+function change({ kafka }: Context, target: Target, configs: ConfigChanges): Promise<unknown> {
+  if ('topic' in target) return kafka('setTopicConfigs', { ...target, configs });
+  if ('group' in target) return kafka('setGroupConfigs', { ...target, configs });
+  return kafka('setBrokerConfigs', { ...target, configs });
+}
+
 /** Only the names are reported, because a value may be a password. */
-async function change(
-  { kafka, output }: Context,
-  target: Target,
-  configs: ConfigChanges,
-  verb: 'set' | 'removed',
-): Promise<void> {
-  if ('topic' in target) await kafka('setTopicConfigs', { ...target, configs });
-  else if ('group' in target) await kafka('setGroupConfigs', { ...target, configs });
-  else await kafka('setBrokerConfigs', { ...target, configs });
+async function set(context: Context, target: Target, configs: ConfigChanges): Promise<void> {
+  await change(context, target, configs);
   const names = Object.keys(configs);
-  const phrase = verb === 'set' ? `Set ${names.join(', ')} on` : `Removed ${names.join(', ')} from`;
-  await output.done({ ...target, [verb]: names }, `${phrase} ${titleOf(target)}.`);
+  await context.output.done({ ...target, set: names }, `Set ${names.join(', ')} on ${titleOf(target)}.`);
+}
+
+async function remove(context: Context, target: Target, names: readonly string[], flags: RemovalFlags): Promise<void> {
+  const entries = await read(context, target).catch(nullIfDenied);
+  await change(context, target, Object.fromEntries(names.map((name) => [name, null])));
+  const before = entries?.filter(({ source }) => source === ownSource(target)).map(({ name }) => name) ?? null;
+  const { removed, sentence } = removedNames({ ...flags, names, before, title: titleOf(target) });
+  await context.output.done({ ...target, removed }, sentence);
+}
+
+function ownSource(target: Target): string {
+  if ('topic' in target) return 'topic';
+  if ('group' in target) return 'group';
+  return target.broker === 'all' ? 'cluster' : 'broker';
 }

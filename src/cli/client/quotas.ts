@@ -3,12 +3,14 @@
 import { type Command, InvalidArgumentError } from 'commander';
 import { quoted } from '../../base/phrases.ts';
 import { ipConfigs, userAndClientQuotaConfigs } from '../../config/definitions/quota-configs.ts';
+import { nullIfDenied } from '../../toolkit/client/configs/config-target.ts';
 import { DEFAULT_ENTITY } from '../../toolkit/control-api/security/quotas.ts';
 import { invalid } from '../../toolkit/public/errors.ts';
 import type { QuotaChanges, QuotaEntity } from '../../toolkit/public/security.ts';
 import { addExamples, defaultSubcommand, type Select } from './client-command.ts';
 import type { Context } from './context.ts';
 import { given } from './flag-values.ts';
+import { addIfExistsFlag, type RemovalFlags, removedNames } from './removed-names.ts';
 
 interface EntityFlags {
   principal?: string;
@@ -26,15 +28,11 @@ export function defineQuotas(quotas: Command, select: Select): void {
   addEntityFlags(quotas.command('set <name=value...>'))
     .description('set quotas of a user, a client ID, both, or an IP address')
     .action((pairs: string[], flags: EntityFlags) =>
-      select(async (context) => change(context, 'Set', entityOf(flags), Object.fromEntries(pairs.map(limitOf)))),
+      select(async (context) => set(context, entityOf(flags), Object.fromEntries(pairs.map(limitOf)))),
     );
-  addEntityFlags(quotas.command('remove <name...>'))
+  addIfExistsFlag(addEntityFlags(quotas.command('remove <name...>')))
     .description('remove quotas')
-    .action((names: string[], flags: EntityFlags) =>
-      select((context) =>
-        change(context, 'Removed', entityOf(flags), Object.fromEntries(names.map((name) => [name, null]))),
-      ),
-    );
+    .action((names: string[], flags: EntityFlags & RemovalFlags) => select((context) => remove(context, names, flags)));
   addExamples(
     quotas,
     [
@@ -84,19 +82,35 @@ async function list({ kafka, output }: Context, filter: QuotaEntity): Promise<vo
   );
 }
 
-async function change(
-  { kafka, output }: Context,
-  verb: 'Set' | 'Removed',
-  entity: QuotaEntity,
-  quotas: QuotaChanges,
-): Promise<void> {
+function titleOf(entity: QuotaEntity): string {
   const subjects = FIELDS.flatMap((field) =>
     entity[field] === undefined ? [] : `${NOUNS[field]} ${quoted(entity[field])}`,
   );
   if (subjects.length === 0) throw invalid('Add --principal, --client-id or --ip. --user is your own login.');
+  return subjects.join(' with ');
+}
+
+async function set({ kafka, output }: Context, entity: QuotaEntity, quotas: QuotaChanges): Promise<void> {
+  const title = titleOf(entity);
   await kafka('setQuotas', { ...entity, quotas });
-  if (verb === 'Set' && Object.values(entity).includes('*')) {
+  if (Object.values(entity).includes('*')) {
     output.warn(`In a quota, * is not a wildcard. Use '${DEFAULT_ENTITY}' for all that have no quota of their own.`);
   }
-  await output.done({ ...entity, quotas }, `${verb} ${Object.keys(quotas).join(', ')} for ${subjects.join(' with ')}.`);
+  await output.done({ ...entity, quotas }, `Set ${Object.keys(quotas).join(', ')} for ${title}.`);
+}
+
+async function remove(
+  { kafka, output }: Context,
+  names: readonly string[],
+  flags: EntityFlags & RemovalFlags,
+): Promise<void> {
+  const entity = entityOf(flags);
+  const title = titleOf(entity);
+  const removalOf = (keys: readonly string[]): QuotaChanges => Object.fromEntries(keys.map((key) => [key, null]));
+  const all = await kafka('listQuotas', {}).catch(nullIfDenied);
+  await kafka('setQuotas', { ...entity, quotas: removalOf(names) });
+  const own = all?.filter((each) => FIELDS.every((field) => each[field] === entity[field]));
+  const before = own?.flatMap(({ quotas }) => Object.keys(quotas)) ?? null;
+  const { removed, sentence } = removedNames({ ...flags, names, before, title });
+  await output.done({ ...entity, quotas: removalOf(removed) }, sentence);
 }

@@ -60,3 +60,20 @@ test('a group whose offset is beyond an open transaction does not repeat its rec
   await broker.produce('ahead', [{ value: 'new' }]);
   expect((await consuming).stdout).toBe('new\n');
 });
+
+test.each([
+  ['configs', 'retention.ms', 'segment.ms', '--topic orders', '--topic dlq'],
+  ['configs', 'log.retention.ms', 'log.roll.ms', '--broker 1', '--broker all'],
+  ['configs', 'log.retention.ms', 'log.roll.ms', '--broker all', '--broker 1'],
+  ['quotas', 'producer_byte_rate', 'consumer_byte_rate', '--principal bob --client-id a', '--principal bob'],
+])('%s remove reports only what it removed (%s, %s, %s)', async (command, name, unset, target, other) => {
+  await cli(`${command} set ${name}=900000000 ${target}`);
+  const missed = `${command} remove ${name} ${other}`;
+  expect(await cli(missed)).toMatchObject({ exitCode: 3, stderr: expect.stringContaining('--if-exists') });
+  expect(await cli(`${missed} --if-exists`, { isTerminal: true })).toMatchObject({
+    exitCode: 0,
+    stdout: expect.not.stringContaining('Removed'),
+  });
+  const { stdout } = await cli(`${command} remove ${name} ${unset} ${target} --json`);
+  expect([stdout.includes(name), stdout.includes(unset)]).toEqual([true, false]);
+});
