@@ -1,5 +1,6 @@
 /** `ottla reset` */
 import type { Command } from 'commander';
+import { refuseMisspeltTopics } from '../../toolkit/control-api/reset/kept-topics.ts';
 import type { ResetOptions } from '../../toolkit/public/snapshots.ts';
 import { addExamples, type Select } from './client-command.ts';
 import { given } from './flag-values.ts';
@@ -12,6 +13,10 @@ export function defineReset(reset: Command, select: Select): void {
     .option('--schemas', "also restore the schema registry's subjects; no id is reused")
     .action((snapshot: string | undefined, { deleteTopics, keepTopics, schemas }: ResetOptions) =>
       select(async ({ http, output }) => {
+        if (keepTopics !== undefined) {
+          const existing = (await http('listTopics', {})).map(({ name }) => name);
+          refuseMisspeltTopics(keepTopics, existing);
+        }
         await http('reset', given({ snapshot, deleteTopics, keepTopics, schemas }));
         const target = snapshot === undefined ? 'the state at startup' : `snapshot ${snapshot}`;
         await output.done({ reset: true, snapshot: snapshot ?? null }, `Reset to ${target}.`);

@@ -77,3 +77,16 @@ test.each([
   const { stdout } = await cli(`${command} remove ${name} ${unset} ${target} --json`);
   expect([stdout.includes(name), stdout.includes(unset)]).toEqual([true, false]);
 });
+
+test('reset refuses a missing topic to keep if it resembles one that would be emptied', async () => {
+  await using kafka = await Broker.start({ port: 0, ephemeral: true });
+  const own = clientCli('-b', kafka.bootstrapServers);
+  await kafka.produce('keepme', [{ value: 'a' }]);
+  expect(await own('reset --keep-topics keepmee')).toMatchObject({
+    exitCode: 3,
+    stderr: expect.stringContaining('Did you mean "keepme"?'),
+  });
+  await own('fault add --api Metadata --disconnect --times always');
+  expect(await own('reset --keep-topics keepme,keepmee,later')).toMatchObject({ exitCode: 0 });
+  expect(await kafka.records('keepme')).toHaveLength(1);
+});
