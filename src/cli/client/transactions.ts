@@ -7,6 +7,7 @@ import { listed, partitionName } from '../../toolkit/client/admin/phrases.ts';
 import { hangingAt, type TransactionPosition, transactionOf } from '../../toolkit/client/admin/transactions/abort.ts';
 import { checkedInput } from '../../toolkit/client/checked-input.ts';
 import { transactionOperations } from '../../toolkit/control-api/transactions/operations.ts';
+import { TestkitError } from '../../toolkit/public/errors.ts';
 import type { TransactionPartition } from '../../toolkit/public/transactions.ts';
 import { addExamples, defaultSubcommand, type Select } from './client-command.ts';
 import { addYesFlag, type ConfirmationFlags, confirm } from './confirmation.ts';
@@ -79,15 +80,26 @@ async function abortById(context: Context, transactionalId: string, flags: Confi
   const { client } = context.session;
   checkedInput(transactionOperations.abortTransaction, { transactionalId });
   const name = quoted(transactionalId);
-  const isOngoing = async (): Promise<boolean> =>
-    (await client.retrying(() => transactionOf(client, transactionalId))).transactionState === 'Ongoing';
-  await confirm(context, flags, async () =>
-    (await isOngoing())
-      ? `Abort the transaction of ${name}, discard its records and fence its producer?`
-      : `${name} has no ongoing transaction. Fence its producer anyway?`,
-  );
-  // The producer may have committed while the question was open.
-  const aborted = await isOngoing();
+  /** The start time identifies the ongoing transaction. It is null if there is none. */
+  const ongoingSinceMs = async (): Promise<number | null> => {
+    const found = await client.retrying(() => transactionOf(client, transactionalId));
+    return found.transactionState === 'Ongoing' ? found.transactionStartTimeMs : null;
+  };
+  let confirmedSinceMs: number | null | undefined;
+  await confirm(context, flags, async () => {
+    confirmedSinceMs = await ongoingSinceMs();
+    return confirmedSinceMs === null
+      ? `${name} has no ongoing transaction. Fence its producer anyway?`
+      : `Abort the transaction of ${name}, discard its records and fence its producer?`;
+  });
+  const sinceMs = await ongoingSinceMs();
+  if (confirmedSinceMs !== undefined && confirmedSinceMs !== sinceMs) {
+    throw new TestkitError(
+      'OTTLA_REQUEST_FAILED',
+      `Nothing was changed, because ${name} has ended or begun a transaction since the question. To fence its producer in any state, add --yes.`,
+    );
+  }
+  const aborted = sinceMs !== null;
   await kafka('abortTransaction', { transactionalId });
   await output.done(
     { transactionalId, aborted },

@@ -1,4 +1,5 @@
 // Commands that would otherwise succeed after doing something other than what the user meant.
+import { Readable } from 'node:stream';
 import { afterAll, expect, test } from 'vitest';
 import { Broker } from '../../../../src/index.ts';
 import { clientCli } from '../../../support/clients/client-cli.ts';
@@ -89,4 +90,26 @@ test('reset refuses a missing topic to keep if it resembles one that would be em
   await own('fault add --api Metadata --disconnect --times always');
   expect(await own('reset --keep-topics keepme,keepmee,later')).toMatchObject({ exitCode: 0 });
   expect(await kafka.records('keepme')).toHaveLength(1);
+});
+
+test.each([false, true])('an abort spares a producer that commits during the question (next: %s)', async (hasNext) => {
+  const id = `asked-${hasNext}`;
+  const producer = await transactionalProducer(broker.bootstrapServers, id);
+  const begin = async () => {
+    const transaction = await producer.transaction();
+    await transaction.send({ topic: 'retry', messages: [{ value: id }] });
+    return transaction;
+  };
+  let transaction = await begin();
+  async function* answer(): AsyncGenerator<string> {
+    await transaction.commit();
+    if (hasNext) transaction = await begin();
+    yield 'y\n';
+  }
+  const input = Object.assign(Readable.from(answer()), { isTTY: true });
+  expect(await cli(`transactions abort ${id}`, { isTerminal: true, input })).toMatchObject({
+    exitCode: 1,
+    stderr: expect.stringContaining('Nothing was changed'),
+  });
+  await (hasNext ? transaction : await begin()).commit();
 });
