@@ -78,11 +78,16 @@ export async function deleteSubject(
   const action = `delete ${version === undefined ? '' : `version ${version} of `}subject ${quoted(subject)}`;
   const remove = (query: string) =>
     api.call({ method: 'DELETE', url: `${url}${query}`, response: v.unknown(), action });
+  let hasHidden = false;
   try {
-    if (permanent) await remove('').catch(nullIfAbsent);
+    if (permanent) hasHidden = (await remove('').catch(nullIfAbsent)) !== null;
     await remove(permanent ? '?permanent=true' : '');
     return null;
   } catch (error) {
+    if (hasHidden && error instanceof TestkitError) {
+      const outcome = 'It is now soft-deleted, because a registry requires that first.';
+      throw new TestkitError(error.code, `${error.message} ${outcome}`, { cause: error });
+    }
     if (hasErrorCode(error, REGISTRY_ERRORS.subjectSoftDeleted, REGISTRY_ERRORS.versionSoftDeleted)) {
       const advice = 'Delete it permanently to remove its schemas too.';
       throw new TestkitError('OTTLA_NOT_FOUND', `Could not ${action}, because it is already deleted. ${advice}`);
