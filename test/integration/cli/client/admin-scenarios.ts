@@ -233,7 +233,7 @@ export function deadLetterScenario(bootstrap: () => string): void {
       key: 'job-1',
       headers: { '__dlq.errors.topic': 'jobs', '__dlq.errors.delivery.count': '1' },
     });
-    await run(/ottla copy dlq\.jobs /);
+    await run(/ottla copy dlq\.jobs jobs --filter /);
     expect((await acquire(member)).acquired).toEqual([[1, 1, 1]]);
   });
 }
