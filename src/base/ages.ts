@@ -6,7 +6,9 @@
  * the age to the current time. A record is identified by its offset, because a client can give it any timestamp.
  * Everything else is identified by the time at which a broker stamped it.
  */
+
 import type { Offset } from './flavor.ts';
+import { LogBoundaries } from './log-boundaries.ts';
 import type { Uuid } from './uuid.ts';
 
 /**
@@ -32,15 +34,9 @@ export interface LogRange {
 /** Beyond this limit the oldest mark of a list is dropped, and its data counts as only as old as the next mark's. */
 const MARKS_MAX = 1000;
 
-/** The time that the records below `endOffset` spent in a snapshot, which does not count towards their age. */
-interface Discount {
-  readonly topicId: Uuid;
-  readonly endOffset: Offset;
-  readonly durationMs: number;
-}
-
 export class Ages {
-  readonly #discounts = new Map<string, Discount>();
+  /** These travel with the ages, because they reach the same logs and outlive the same restarts. */
+  readonly boundaries = new LogBoundaries();
   #table: AgeTable = { totalMs: 0, times: [], logs: {} };
 
   get table(): AgeTable {
@@ -57,24 +53,10 @@ export class Ages {
     return this.#ageOf(this.#table.times, timestampMs);
   }
 
-  /** Returns the added age of a record. It can be negative for a record from a snapshot. */
+  /** Returns the added age of a record. */
   ofRecord(topicId: Uuid, partition: number, offset: Offset): number {
     const { totalMs, logs } = this.#table;
-    const addedMs = totalMs === 0 ? 0 : this.#ageOf(logs[logKey(topicId, partition)] ?? [], offset);
-    return addedMs - this.discountOf(topicId, partition, offset);
-  }
-
-  discountOf(topicId: Uuid, partition: number, offset: Offset): number {
-    const discount = this.#discounts.size === 0 ? undefined : this.#discounts.get(logKey(topicId, partition));
-    return discount !== undefined && offset < discount.endOffset ? discount.durationMs : 0;
-  }
-
-  discount(key: string, discount: Discount): void {
-    this.#discounts.set(key, discount);
-  }
-
-  retainDiscounts(exists: (topicId: Uuid) => boolean): void {
-    for (const [key, { topicId }] of this.#discounts) if (!exists(topicId)) this.#discounts.delete(key);
+    return totalMs === 0 ? 0 : this.#ageOf(logs[logKey(topicId, partition)] ?? [], offset);
   }
 
   #ageOf(marks: readonly Mark[], position: number): number {

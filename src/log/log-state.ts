@@ -120,6 +120,13 @@ export class LogState {
     return this.environment.ages?.ofRecord(this.topicId, this.topicPartition.partition, offset) ?? 0;
   }
 
+  /** Returns when the first records of a segment were loaded from a seed or a snapshot, or -Infinity if they were not. */
+  loadedAtMs({ baseOffset }: { readonly baseOffset: Offset }): number {
+    const loaded = this.environment.ages?.boundaries.find('loaded', this.topicId, this.topicPartition.partition);
+    const isLoaded = loaded !== undefined && Math.max(baseOffset, this.logStartOffset) < loaded.endOffset;
+    return isLoaded ? loaded.atMs : Number.NEGATIVE_INFINITY;
+  }
+
   /** Whether the log is closed or deleted, or its disk has failed. */
   get offline(): boolean {
     return this.closed || this.writer.failure !== null;

@@ -28,6 +28,7 @@ import { damagedReplicas } from '../replication/damaged-replicas.ts';
 import { refuseRemoteRecords } from '../replication/tiered-takeover.ts';
 import type { BrokerStartup } from '../toolkit/control-api/reset/startup-state.ts';
 import type { NodeClients } from '../wire/node-client.ts';
+import { writeBoundaries } from './boundaries-file.ts';
 import { BrokerParts } from './broker.ts';
 import { quorumReplica } from './controller-apis.ts';
 import { listenerImage } from './node-addresses.ts';
@@ -253,7 +254,7 @@ export class BrokerRole {
   ): BrokerParts {
     const node = this.#node;
     const { platform, sockets } = node;
-    const { storage, logDirectories } = this.#options;
+    const { storage, logDirectories, ephemeral } = this.#options;
 
     return new BrokerParts({
       config: node.config,
@@ -278,7 +279,7 @@ export class BrokerRole {
       embeddedCluster: this.#options.embeddedCluster,
       brokerControl: this.#options.brokerControl,
       kdc: this.#options.kdc ?? null,
-      ephemeral: this.#options.ephemeral,
+      ephemeral,
       startup: () => ({
         ...(this.#options.startup ?? { topics: this.#options.topics, seeds: this.#options.seeds }),
         metadata: node.lasting.get(FirstStart).metadata ?? this.#quorum.image,
@@ -300,6 +301,10 @@ export class BrokerRole {
       loggerLevels: node.loggerLevels,
       events: node.events,
       ages: node.ages,
+      saveBoundaries() {
+        if (ephemeral) return;
+        writeBoundaries(storage.fileSystem, storage.resolve(node.config.metadataLogDir), node.ages.boundaries.all());
+      },
       lasting: (type) => node.lasting.get(type),
       requestMonitor: node.requestMonitor,
       authorizer: node.authorizer,

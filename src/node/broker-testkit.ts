@@ -21,6 +21,7 @@ import type { BrokerApis, BrokerApisOptions, ServingParts } from './broker-apis.
 
 export interface BrokerTestkitOptions extends BrokerApisOptions {
   readonly ages: TestkitNode['ages'];
+  readonly saveBoundaries: TestkitNode['saveBoundaries'];
   readonly timeBudget: TestkitNode['timeBudget'];
   readonly ephemeral: boolean;
   readonly random: Random;
@@ -47,6 +48,7 @@ export class BrokerTestkit implements TestkitNode {
   readonly logger: TestkitNode['logger'];
   readonly events: TestkitNode['events'];
   readonly ages: TestkitNode['ages'];
+  readonly saveBoundaries: TestkitNode['saveBoundaries'];
   readonly timeBudget: TestkitNode['timeBudget'];
   readonly lasting: TestkitNode['lasting'];
   readonly clusterId: string;
@@ -94,6 +96,7 @@ export class BrokerTestkit implements TestkitNode {
     this.logger = options.logger.child('http');
     this.events = options.events;
     this.ages = options.ages;
+    this.saveBoundaries = options.saveBoundaries;
     this.timeBudget = options.timeBudget;
     this.lasting = options.lasting;
 

@@ -31,6 +31,7 @@ import type { StartupContent } from '../toolkit/control-api/seeds/startup-schema
 import { hasSeedingWork, needsRegistry } from '../toolkit/control-api/seeds/startup-work.ts';
 import { copySnapshot } from '../toolkit/control-api/snapshots/copy-snapshot.ts';
 import { TestkitError } from '../toolkit/public/errors.ts';
+import { readBoundaries } from './boundaries-file.ts';
 import type { BrokerParts } from './broker.ts';
 import { BrokerRole, NO_BROKER_EPOCH } from './broker-role.ts';
 import { newControllerDispatch } from './controller-apis.ts';
@@ -227,6 +228,7 @@ export class Node {
     const logDirectories = storage.open();
     const copyMarker = new CopyMarker(storage.fileSystem, storage.resolve(config.metadataLogDir));
     copyMarker.assertAbsent();
+    context.ages.boundaries.merge(readBoundaries(storage.fileSystem, storage.resolve(config.metadataLogDir)));
     const quorum = await this.#openQuorum(logDirectories);
     await this.#checkFoundDirectory(quorum);
     const { from, acls = [] } = this.#options;

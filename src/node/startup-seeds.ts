@@ -1,6 +1,7 @@
 /** Loads the schemas and the seeds of a broker or a local cluster, and reports a failure as a StartError. */
 
 import type { Logger } from '../base/logger.ts';
+import { sharingIn } from '../toolkit/control-api/boundaries.ts';
 import type { ClusterLinks } from '../toolkit/control-api/link/cluster-links.ts';
 import type { StartupState } from '../toolkit/control-api/reset/startup-state.ts';
 import { checkMappings } from '../toolkit/control-api/seeds/check-mappings.ts';
@@ -22,7 +23,8 @@ export function applySchemasIn(
   }).catch(rejectSeeds);
 }
 
-export function loadSeedsIn(cluster: ClusterLinks, seeding: Seeding): Promise<void> {
+export function loadSeedsIn(cluster: ClusterLinks, startup: Omit<Seeding, 'shareBoundaries'>): Promise<void> {
+  const seeding = { ...startup, shareBoundaries: sharingIn(cluster) };
   return inSession({ cluster, caller: 'owner' }, (session) => loadSeeds(session, seeding)).catch(rejectSeeds);
 }
 

@@ -43,6 +43,9 @@ export const LIBRDKAFKA_FILES = ['librdkafka.properties', 'ottla-librdkafka.prop
 /** The first group is the user's name. */
 export const KEYTAB_FILE = /^ottla-([\w.+-]+)(?:~\d+)?\.keytab$/;
 
+/** The file in which a broker remembers which records were loaded or emptied. */
+export const BOUNDARIES_FILE = 'ottla-boundaries.json';
+
 /** The secret from which `--oidc` derives its signing key. */
 export const OIDC_SECRET_FILE = 'ottla-oidc.key';
 
@@ -60,6 +63,7 @@ export const BROKER_FILES: ReadonlySet<string> = new Set([
   META_PROPERTIES,
   CLUSTER_FILE,
   PEERS_FILE,
+  BOUNDARIES_FILE,
   COPY_MARKER_FILE,
   BOOTSTRAP_CHECKPOINT,
   CLEAN_SHUTDOWN_MARKER,

@@ -41,6 +41,7 @@ import {
 } from '../start-config.ts';
 import { requestChaos } from '../startup-chaos.ts';
 import { onStopSignals } from '../stop-signals.ts';
+import { sharingWith } from './member-boundaries.ts';
 import { copyToMembers } from './member-copy.ts';
 import { requestSchemas } from './member-schemas.ts';
 import { Supervisor } from './supervisor.ts';
@@ -182,11 +183,13 @@ export async function startCluster(plan: StartPlan, announce: Announce): Promise
     let content: StartupContent = {};
     if (hasContent) {
       await inSessionAt(addresses, config, async (session) => {
+        const processOf = (nodeId: number) => supervisor.processOf(nodeId);
+        const shareBoundaries = sharingWith(() => ports.map((_, index) => processOf(index + 1)));
         if (from !== undefined) {
-          await directory.copyMarker.removeAfter(() => copyToMembers(session, from, (id) => supervisor.processOf(id)));
+          await directory.copyMarker.removeAfter(() => copyToMembers(session, from, { processOf, shareBoundaries }));
         }
         if (needsRegistry(startup)) content = await requestSchemas(supervisor.processOf(1));
-        await loadSeeds(session, { ...seeding, seeds: content.seeds ?? seeds }).catch(rejectSeeds);
+        await loadSeeds(session, { ...seeding, seeds: content.seeds ?? seeds, shareBoundaries }).catch(rejectSeeds);
       });
     }
 

@@ -26,11 +26,11 @@ import { type MetadataProgress, Node } from '../../node/node.ts';
 import { newMemoryFileSystem } from '../../node/node-storage.ts';
 import { systemPlatform } from '../../node/platform.ts';
 import { loadConfig } from '../../node/settings/load-config.ts';
+import { addBoundaries, adoptBoundaries } from '../../toolkit/control-api/boundaries.ts';
 import { ClientGate } from '../../toolkit/control-api/faults/client-gate.ts';
 import { adoptFaults } from '../../toolkit/control-api/faults/cluster-faults.ts';
 import { reportRefusals } from '../../toolkit/control-api/kdc/refusals.ts';
 import { adoptLogins } from '../../toolkit/control-api/logins/cluster-logins.ts';
-import { discountSavedTime } from '../../toolkit/control-api/reset/record-ages.ts';
 import { startupConfigsOf } from '../../toolkit/control-api/reset/startup-snapshot.ts';
 import type { StartupState } from '../../toolkit/control-api/reset/startup-state.ts';
 import type { StartupContent } from '../../toolkit/control-api/seeds/startup-schemas.ts';
@@ -43,6 +43,7 @@ import { type ChaosCommand, type ChaosStarted, startOwnChaos } from '../startup-
 import { STOP_SIGNALS } from '../stop-signals.ts';
 import { type ChangeCommand, type ChangeReport, failureOf, type MemberPlacement } from './change-messages.ts';
 import type { QuorumCommand, QuorumReport } from './lost-quorum.ts';
+import type { BoundariesMessage } from './member-boundaries.ts';
 import { type CopyCommand, type CopyReport, copyOwnLogs } from './member-copy.ts';
 import { type KdcCommand, type KdcRequest, SupervisorKdc } from './member-kdc.ts';
 import { MemberRelay, type RelayMessage } from './member-relay.ts';
@@ -98,6 +99,7 @@ export interface MemberStart extends MemberPlacement {
 export type MemberCommand =
   | MemberStart
   | CopyCommand
+  | BoundariesMessage
   | SchemasCommand
   | ChaosCommand
   | ChangeCommand
@@ -116,6 +118,7 @@ export type MemberCommand =
 
 export type MemberReport =
   | CopyReport
+  | BoundariesMessage
   | SchemasReport
   | ChaosStarted
   | ChangeReport
@@ -225,6 +228,12 @@ export function runClusterMember(isForUser: (error: unknown) => error is Error):
         if (node === null) report({ kind: 'copied', failure: 'a broker was restarted' });
         else void copyOwnLogs(node.testkit, command).then(report);
         break;
+      case 'boundaries':
+        report({
+          kind: 'boundaries',
+          boundaries: node === null ? [] : addBoundaries.run(node.testkit, command.boundaries),
+        });
+        break;
       case 'schemas':
         if (node === null)
           report({ kind: 'applied', failure: 'A broker was restarted while it registered the schemas.' });
@@ -268,7 +277,6 @@ export function runClusterMember(isForUser: (error: unknown) => error is Error):
       case 'admit':
         isAdmitted = true;
         Object.assign(startup, command.content);
-        if (node !== null && startup.from !== undefined) discountSavedTime(node.testkit, startup.from.topics);
         if (!stopping) node?.testkit.service(ClientGate).resume(SEEDING_HOLD);
         break;
       case 'refuse':
@@ -349,6 +357,7 @@ function newBroker(
           logger.warn('could not copy the faults of the other brokers', { reason: errorMessage(error) }),
         );
       }
+      if (hasStarted || member.replacesProcess) void adoptBoundaries(node.testkit);
       hasStarted = true;
       return node;
     },

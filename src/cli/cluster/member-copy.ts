@@ -3,10 +3,13 @@
  * and the groups' offsets with Kafka requests. No request can write records at given offsets, so it tells each leader
  * to fill its own logs. That goes over the IPC channel, because the links between brokers may be off.
  */
+
 import type { ChildProcess } from 'node:child_process';
 import { errorMessage } from '../../base/error-text.ts';
 import { groupedBy } from '../../base/grouped-by.ts';
+import type { LogBoundary } from '../../base/log-boundaries.ts';
 import type { ClientSession } from '../../toolkit/client/client-session.ts';
+import { loadedBoundaries, type ShareBoundaries } from '../../toolkit/control-api/boundaries.ts';
 import type { TestkitNode } from '../../toolkit/control-api/link/cluster-links.ts';
 import type { StoredSnapshot } from '../../toolkit/control-api/reset/stored-snapshot.ts';
 import { readyTopic } from '../../toolkit/control-api/seeds/load-seeds.ts';
@@ -30,19 +33,27 @@ export interface CopyReport {
 export function copyToMembers(
   session: ClientSession,
   from: StoredSnapshot,
-  processOf: (nodeId: number) => ChildProcess | null,
+  {
+    processOf,
+    shareBoundaries,
+  }: { processOf: (nodeId: number) => ChildProcess | null; shareBoundaries: ShareBoundaries },
 ): Promise<void> {
   return copyContent(session.client, from, {
     nodeId: 1,
     async copyLogs() {
       const logs: { topic: string; partition: number; leader: number }[] = [];
+      const loaded: LogBoundary[] = [];
       for (const { name: topic, partitions } of from.topics) {
         if (partitions.every(({ endOffset }) => endOffset === 0)) continue;
-        for (const { partition, leader } of (await readyTopic(session, topic)).partitions) {
+        const created = await readyTopic(session, topic);
+        const endOffsets = partitions.map(({ endOffset }) => endOffset);
+        loaded.push(...loadedBoundaries(created.id, endOffsets, session.clock.nowMs()));
+        for (const { partition, leader } of created.partitions) {
           if (leader === null) throw new Error(`partition ${topic}-${partition} has no leader`);
           if (partitions[partition]!.endOffset > 0) logs.push({ topic, partition, leader });
         }
       }
+      await shareBoundaries(loaded);
       const byLeader = [...groupedBy(logs, ({ leader }) => leader)];
       await Promise.all(byLeader.map(([nodeId, partitions]) => requestCopy(nodeId, processOf(nodeId), partitions)));
     },

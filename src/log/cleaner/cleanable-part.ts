@@ -7,8 +7,10 @@
  * Compaction is due when the dirty part exceeds `min.cleanable.dirty.ratio` of the clean and dirty parts together, or
  * contains a record that is older than `max.compaction.lag.ms`.
  */
+
 import type { Offset } from '../../base/flavor.ts';
 import type { LogConfig } from '../log-config.ts';
+import type { LogSegment } from '../segment/log-segment.ts';
 import type { LogSegments } from '../segment/log-segments.ts';
 
 export interface CleanablePart {
@@ -31,8 +33,10 @@ export function cleanablePart(input: {
   readonly nowMs: number;
   /** Returns the age that the control API has added to the record at an offset. */
   readonly addedAgeMs: (offset: Offset) => number;
+  /** Returns the time before which a segment's records do not age, whatever their timestamps. */
+  readonly loadedAtMs: (segment: LogSegment) => number;
 }): CleanablePart {
-  const { segments, config, logStartOffset, logEndOffset, lastStableOffset, nowMs, addedAgeMs } = input;
+  const { segments, config, logStartOffset, logEndOffset, lastStableOffset, nowMs, addedAgeMs, loadedAtMs } = input;
   const checkpointOffset = input.checkpointOffset ?? logStartOffset;
   const isCheckpointInvalid = checkpointOffset < logStartOffset || checkpointOffset > logEndOffset;
   const firstDirtyOffset = isCheckpointInvalid ? logStartOffset : checkpointOffset;
@@ -40,9 +44,9 @@ export function cleanablePart(input: {
   let uncleanable = Math.min(lastStableOffset, segments.active.baseOffset);
   if (config.minCompactionLagMs > 0) {
     const youngestMs = nowMs - config.minCompactionLagMs;
-    const young = segments.closedFrom(firstDirtyOffset).find(({ largestTimestampMs }, index, closed) => {
+    const young = segments.closedFrom(firstDirtyOffset).find((segment, index, closed) => {
       const lastOffset = (closed[index + 1] ?? segments.active).baseOffset - 1;
-      return largestTimestampMs - addedAgeMs(lastOffset) > youngestMs;
+      return Math.max(segment.largestTimestampMs, loadedAtMs(segment)) - addedAgeMs(lastOffset) > youngestMs;
     });
     if (young !== undefined) uncleanable = Math.min(uncleanable, young.baseOffset);
   }
@@ -59,9 +63,9 @@ export function cleanablePart(input: {
   const dirtyRatio = totalBytes === 0 ? 0 : cleanableBytes / totalBytes;
   const isOverdue = () => {
     const untilMs = nowMs - config.maxCompactionLagMs;
-    return segments
-      .closedFrom(firstDirtyOffset)
-      .some((segment) => segment.size > 0 && segment.firstTimestampMs - addedAgeMs(segment.baseOffset) < untilMs);
+    const firstMs = (segment: LogSegment): number =>
+      Math.max(segment.firstTimestampMs, loadedAtMs(segment)) - addedAgeMs(segment.baseOffset);
+    return segments.closedFrom(firstDirtyOffset).some((segment) => segment.size > 0 && firstMs(segment) < untilMs);
   };
   const isDue =
     totalBytes > 0 &&

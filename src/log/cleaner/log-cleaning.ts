@@ -26,6 +26,7 @@ export function cleanablePart(
       checkpointOffset,
       nowMs: log.environment.clock.nowMs(),
       addedAgeMs: (offset) => log.addedAgeMs(offset),
+      loadedAtMs: (segment) => log.loadedAtMs(segment),
     });
   } catch (error) {
     log.diskFailed(error);

@@ -19,6 +19,8 @@ export interface RetentionInput {
   readonly nowMs: number;
   /** Returns the age that the control API has added to the record at an offset. */
   readonly addedAgeMs: (offset: Offset) => number;
+  /** Returns the time before which a segment's records do not age, whatever their timestamps. */
+  readonly loadedAtMs: (segment: LogSegment) => number;
 }
 
 /** Returns the number of segments that can be deleted, counted from the oldest. */
@@ -42,7 +44,7 @@ export function deletableSegmentCount(input: RetentionInput): number {
   if (config.retentionMs >= 0) {
     const ageMs = (index: number): number =>
       nowMs -
-      segments[index]!.largestTimestampMs +
+      Math.max(segments[index]!.largestTimestampMs, input.loadedAtMs(segments[index]!)) +
       input.addedAgeMs((segments[index + 1]?.baseOffset ?? logEndOffset) - 1);
     while (count < committed && ageMs(count) > config.retentionMs) count++;
   }

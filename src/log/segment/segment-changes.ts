@@ -21,9 +21,7 @@ export function rollIfNeeded(
   nowMs: number,
 ): void {
   const { active } = log.segments;
-  if (
-    !active.shouldRoll(log.config, sizeInBytes, maxTimestampMs, lastOffset, nowMs, log.addedAgeMs(active.baseOffset))
-  ) {
+  if (!active.shouldRoll(log.config, sizeInBytes, maxTimestampMs, lastOffset, nowMs, activeAgeMs(log))) {
     keepRecentSnapshot(log.producerState, log.logEndOffset, sizeInBytes);
     return;
   }
@@ -50,12 +48,20 @@ export function roll(log: LogState): void {
   }
 }
 
+/** Returns how much older the active segment is than its first timestamp says. It is negative for an old seed. */
+function activeAgeMs(log: LogState): number {
+  const { active } = log.segments;
+  const loadedAtMs = log.loadedAtMs(active);
+  const beforeLoadMs = loadedAtMs > 0 ? Math.max(0, loadedAtMs - active.firstTimestampMs) : 0;
+  return log.addedAgeMs(active.baseOffset) - beforeLoadMs;
+}
+
 /** Rolls if the active segment is older than `segment.ms`, without waiting for the next append. */
 export function rollIfAged(log: LogState): void {
   const { active } = log.segments;
   const nowMs = log.environment.clock.nowMs();
   try {
-    if (active.isTimeToRoll(log.config, nowMs, nowMs, log.addedAgeMs(active.baseOffset))) roll(log);
+    if (active.isTimeToRoll(log.config, nowMs, nowMs, activeAgeMs(log))) roll(log);
   } catch (error) {
     log.diskFailed(error);
   }

@@ -102,7 +102,8 @@ function* readTimestamps(log: LogState): Steps<void> {
     const segments = log.segments.all();
     if (segments[index + 1]!.baseOffset <= log.logStartOffset) continue;
     const addedAgeMs = log.addedAgeMs(segments[index + 1]!.baseOffset - 1);
-    if (nowMs - segments[index]!.largestTimestampMs + addedAgeMs <= retentionMs) return;
+    const newestMs = Math.max(segments[index]!.largestTimestampMs, log.loadedAtMs(segments[index]!));
+    if (nowMs - newestMs + addedAgeMs <= retentionMs) return;
     yield;
   }
 }
@@ -118,6 +119,7 @@ function endOfDeletable(log: LogState, highWatermark: Offset): Offset | null {
     highWatermark: Math.min(highWatermark, log.writer.writtenEndOffset),
     nowMs: log.environment.clock.nowMs(),
     addedAgeMs: (offset) => log.addedAgeMs(offset),
+    loadedAtMs: (segment) => log.loadedAtMs(segment),
   });
   if (count === log.segments.count) roll(log);
   // On a full disk the roll fails, and the active segment is then not deleted.

@@ -154,6 +154,8 @@ export interface TestkitNode {
   readonly stopped: AbortSignal;
   image(): MetadataImage;
   startup(): BrokerStartup;
+  /** Writes `ages.boundaries` to the data directory, if there is one. */
+  saveBoundaries(): void;
   /** Returns the open connections of the broker's listeners. */
   connections(): readonly OpenConnection[];
   /** A denial is reported with `clientId`, which defaults to that of the control API. */

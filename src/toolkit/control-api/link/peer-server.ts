@@ -11,6 +11,7 @@ import { NodeUnavailableError } from '../../../wire/node-client.ts';
 import type { InputOf, ValueOf } from '../../../wire/schema.ts';
 import { TestkitError } from '../../public/errors.ts';
 import { adviceNodeOperations } from '../advice/operations.ts';
+import { addBoundaries } from '../boundaries.ts';
 import { insightNodeOperations } from '../broker-insight.ts';
 import { browseNodeOperations } from '../browse/last-writes.ts';
 import { chaosNodeOperations } from '../chaos/operations.ts';
@@ -39,6 +40,7 @@ function* nodeOperations(): Generator<NodeOperations[number]> {
   yield* eventNodeOperations;
   yield* connectedClientNodeOperations;
   yield* registryNodeOperations;
+  yield addBoundaries;
   yield* insightNodeOperations();
   yield* browseNodeOperations();
   yield* chaosNodeOperations();

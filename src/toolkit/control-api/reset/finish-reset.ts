@@ -2,11 +2,11 @@
 import type { GroupReset } from '../../../coordinator/group/commands.ts';
 import type { Partition } from '../../../replication/partition.ts';
 import * as batch from '../../../wire/records/record-batch.ts';
+import { keepBoundaries, loadedBoundaries } from '../boundaries.ts';
 import type { NodeOperation, TestkitNode } from '../link/cluster-links.ts';
 import { ClientHold } from './client-hold.ts';
 import { releaseSpace } from './free-space.ts';
 import { coordinatedPartitions } from './held-cluster.ts';
-import { discountSavedTime } from './record-ages.ts';
 import { ResetOffsets } from './reset-offsets.ts';
 import { logOf, type RestoredLog, storedIn } from './restore-logs.ts';
 import { deleteEmptyShareGroups, restoreShareGroups } from './share-groups.ts';
@@ -34,24 +34,32 @@ export const finishReset: NodeOperation<FinishReset, number[]> = {
     node.service(ClientHold).assertHeld(key);
     const coordinated = coordinatedPartitions(node);
     const snapshot = storedIn(node, snapshotId);
-    const logs = new Map(topics.map((topic) => [topic.name, topic.logs]));
-    discountSavedTime(
-      node,
-      snapshot.topics.filter(({ name }) => logs.has(name)),
-      ({ batches }, topic, partition) => logs.get(topic)![partition]!.restoredOffset + offsetsBefore(batches, Infinity),
-    );
     await allFinished([
       saveStartOffsets(node, topics),
       resetGroups(node, coordinated, { snapshot, topics, keptTopics }),
     ]);
     node.lasting(ResetOffsets).save(node);
     await releaseSpace(node);
+    keepLoadTimes(node, snapshot, topics);
     node.service(ClientHold).assertHeld(key);
     // The next test's clients get their auto-created topics at once, as from a new broker.
     node.partitions.recentDeletions.clear();
     return coordinated;
   },
 };
+
+/** The restored records keep their timestamps, so they would otherwise expire soon after an old snapshot's reset. */
+function keepLoadTimes(node: TestkitNode, snapshot: StoredSnapshot, topics: readonly RestoredTopic[]): void {
+  const saved = new Map(snapshot.topics.map(({ name, partitions }) => [name, partitions]));
+  const loaded = topics.flatMap(({ name, topicId, logs }) => {
+    const endOffsets = logs.map(({ restoredOffset }, partition) => {
+      const batches = saved.get(name)?.[partition]?.batches;
+      return batches === undefined || batches.length === 0 ? 0 : restoredOffset + offsetsBefore(batches, Infinity);
+    });
+    return loadedBoundaries(topicId, endOffsets, node.clock.nowMs());
+  });
+  if (loaded.length > 0) keepBoundaries(node, loaded);
+}
 
 /** Every replica that can be elected checkpoints the new start, so that no crash or election brings records back. */
 async function saveStartOffsets(node: TestkitNode, topics: readonly RestoredTopic[]): Promise<void> {

@@ -2,9 +2,9 @@
 import { GROUP_METADATA_TOPIC } from '../../../coordinator/group/group-coordinator.ts';
 import type { Partition } from '../../../replication/partition.ts';
 import { appendCopies, emptyPartition, silentAborts, untilCommitted } from '../../../replication/partition-reset.ts';
+import { loadedBoundaries } from '../boundaries.ts';
 import type { NodeOperation, TestkitNode } from '../link/cluster-links.ts';
 import { ClientHold } from './client-hold.ts';
-import { discountSavedTime } from './record-ages.ts';
 import { SnapshotStore, unknownSnapshot } from './snapshot-store.ts';
 import { allFinished, assertDone, STEP_TIMEOUT_MS, untilCurrent, userPartitions } from './step-waits.ts';
 import type { StoredSnapshot } from './stored-snapshot.ts';
@@ -34,7 +34,11 @@ export const restoreLogs: NodeOperation<RestoreLogs, RestoredLog[]> = {
     await untilCurrent(node, metadataOffset);
     const topics = storedIn(node, snapshotId).topics.filter(({ name }) => !keptTopics.includes(name));
     // Retention may run before the next step, which knows where the restored records end.
-    discountSavedTime(node, topics, () => Infinity);
+    for (const { name, partitions } of topics) {
+      const topicId = node.image().topicsByName.get(name)?.topicId;
+      const endOffsets = partitions.map(({ batches }) => (batches.length > 0 ? Number.MAX_SAFE_INTEGER : 0));
+      if (topicId !== undefined) node.ages.boundaries.set(loadedBoundaries(topicId, endOffsets, node.clock.nowMs()));
+    }
     const saved = new Map(topics.map(({ name, partitions }) => [name, partitions]));
     const offsetsMin = new Map(deletedEndOffsets);
     const restoring: Promise<RestoredLog>[] = [];

@@ -107,7 +107,6 @@ function* seeded(topic: StoredTopic, seed: Seed, nowMs: number): Steps<StoredTop
     startOffset: 0,
     endOffset,
     batches: Buffer.concat(batches),
-    savedAtMs: nowMs,
   }));
   return { ...topic, partitions };
 }

@@ -35,8 +35,6 @@ export interface StoredPartition<Bytes = Buffer> {
    * The offsets have gaps where the log had such batches or was compacted. Copy the bytes before appending them.
    */
   readonly batches: Bytes;
-  /** The time at which the records stopped ageing. The export format does not have it. */
-  readonly savedAtMs?: number | undefined;
 }
 
 export interface StoredGroup {

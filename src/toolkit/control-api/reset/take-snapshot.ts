@@ -61,8 +61,7 @@ async function readCluster(cluster: HeldCluster): Promise<StoredSnapshot> {
     .filter(({ name }) => !isInternalTopic(name))
     .map((topic) => ({
       ...topicSettings(image.configs, topic),
-      partitions: resultsOf(topic, byTopic.get(topic.name)).map(({ startOffset, endOffset, batches, savedAtMs }) => ({
-        savedAtMs,
+      partitions: resultsOf(topic, byTopic.get(topic.name)).map(({ startOffset, endOffset, batches }) => ({
         startOffset,
         endOffset,
         batches: typeof batches === 'string' ? Buffer.from(batches, 'base64') : batches.buffer,
@@ -95,10 +94,9 @@ export const readBroker: NodeOperation<{ key: string; metadataOffset: number }, 
     for (const led of userPartitions(node).filter(({ isLeader }) => isLeader)) {
       assertDone(led, await untilCommitted(node, led, STEP_TIMEOUT_MS));
       const read = await committedBatches(led, { timeBudget: node.timeBudget, count });
-      const { topic, topicId, partition, log } = led;
-      const savedAtMs = node.clock.nowMs() - node.ages.discountOf(topicId, partition, log.logStartOffset);
+      const { topic, partition } = led;
       if (typeof read === 'string') assertDone(led, read);
-      else partitions.push({ ...read, topic, partition, savedAtMs, batches: bytesOf(read.batches) });
+      else partitions.push({ ...read, topic, partition, batches: bytesOf(read.batches) });
     }
     const groups = await readGroups(node);
     const shareGroups = await readShareGroups(node);

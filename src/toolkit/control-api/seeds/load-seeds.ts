@@ -1,12 +1,13 @@
 /**
  * Writes the seeds at startup, before clients are served.
  *
- *     empty the topics of an interrupted start → check the records → write the journal → produce → remove the journal
+ *     empty the topics of an interrupted start → note the time → check the records → write the journal → produce → remove the journal
  *
  * A topic receives its seed only if it has never had a record, so a restart does not load the seed again.
  */
 
 import { isDeepStrictEqual } from 'node:util';
+import { LogBoundaries } from '../../../base/log-boundaries.ts';
 import type { Logger } from '../../../base/logger.ts';
 import { quoted } from '../../../base/phrases.ts';
 import { operand, ottlaClient, render, shellFor, wording } from '../../../base/suggestion.ts';
@@ -21,6 +22,7 @@ import { retentionOf } from '../../client/records/target-topics.ts';
 import { carriedId } from '../../client/schemas/schema-ids.ts';
 import { TestkitError } from '../../public/errors.ts';
 import type { TopicDetails } from '../../public/topics.ts';
+import { loadedBoundaries, type ShareBoundaries } from '../boundaries.ts';
 import { recordName, SEED_SKIPPED, type Seed, seedPartition } from './seed.ts';
 import type { JournalEntry, SeedJournal } from './seed-journal.ts';
 
@@ -29,37 +31,47 @@ export interface Seeding {
   readonly seeds: readonly Seed[];
   /** Null if the data is in memory. */
   readonly journal: SeedJournal | null;
+  readonly shareBoundaries: ShareBoundaries;
   readonly logger: Logger;
 }
 
 const LEADERS_TIMEOUT_MS = 60_000;
 
-export async function loadSeeds(session: ClientSession, { seeds, journal, logger }: Seeding): Promise<void> {
+export async function loadSeeds(session: ClientSession, seeding: Seeding): Promise<void> {
+  const { seeds, journal, shareBoundaries, logger } = seeding;
   // This also runs without seeds. Otherwise clients could write to such a topic, and a later start would empty it.
   if (journal?.exists === true) {
     for (const entry of journal.read()) await emptyTopic(session, entry, { journal, logger });
     journal.remove();
   }
+  const boundaries = new LogBoundaries();
+  boundaries.merge(await shareBoundaries([]));
   const inputs: TopicRecords[] = [];
   const entries: JournalEntry[] = [];
   for (const seed of seeds) {
     const { name, id, partitions, replicas, configs } = await readyTopic(session, seed.topic);
     if (partitions.some(({ endOffset }) => endOffset !== 0)) {
       logger.info(SEED_SKIPPED, { topic: name });
-      await warnOfLostSeed(session, seed, partitions, logger);
+      await warnOfLostSeed(session, seed, { id, partitions, boundaries, logger });
     } else if (seed.records.length === 0) {
       logger.warn('the seed has no records', { topic: name });
     } else {
-      await warnOfExpiredRecords(session, seed, logger);
       const records = seed.records.map((record, index) => ({
         ...record,
         partition: seedPartition(seed, index, partitions.length),
       }));
+      if (records.some(({ timestamp }) => timestamp !== undefined)) {
+        const counts = partitions.map(() => 0);
+        for (const { partition } of records) if (partition < counts.length) counts[partition]!++;
+        boundaries.set(loadedBoundaries(id, counts, session.clock.nowMs()));
+      }
       warnOfSchemaIds(seed, logger);
       inputs.push({ topic: name, records, nameOf: (index) => recordName(seed, index) });
       entries.push({ name, id, partitions: partitions.length, replicas, configs });
     }
   }
+  // The earlier boundaries are sent too, for a broker whose disk was replaced.
+  await shareBoundaries(boundaries.all());
   if (inputs.length === 0) return;
   const producer = new Producer(session);
   if (journal !== null) {
@@ -85,21 +97,6 @@ function warnOfSchemaIds(seed: Seed, logger: Logger): void {
   }
 }
 
-/** A seed that was saved from a topic keeps its timestamps, so it starts to expire when the file is a week old. */
-async function warnOfExpiredRecords(session: ClientSession, seed: Seed, logger: Logger): Promise<void> {
-  const { topic, records } = seed;
-  if (records.every(({ timestamp }) => timestamp === undefined)) return;
-  const { oldestMs, isCreateTime } = await retentionOf(session, topic);
-  if (!isCreateTime) return;
-  const index = records.findIndex(({ timestamp = -1 }) => timestamp >= 0 && timestamp < oldestMs);
-  if (index < 0) return;
-  logger.warn(
-    'the seed has timestamps older than retention.ms, so retention may delete its records; remove the timestamps, or ' +
-      'set retention.ms=-1 on the topic',
-    { topic, record: recordName(seed, index) },
-  );
-}
-
 /**
  * Checks the seed's first record, which retention deletes first. Retention has not yet run at the start, so an expired
  * record counts too. The start offset alone proves nothing, because a reset writes the seed again at later offsets.
@@ -107,8 +104,12 @@ async function warnOfExpiredRecords(session: ClientSession, seed: Seed, logger: 
 async function warnOfLostSeed(
   session: ClientSession,
   seed: Seed,
-  partitions: TopicDetails['partitions'],
-  logger: Logger,
+  {
+    id,
+    partitions,
+    boundaries,
+    logger,
+  }: Pick<TopicDetails, 'id' | 'partitions'> & { boundaries: LogBoundaries; logger: Logger },
 ): Promise<void> {
   const {
     topic,
@@ -120,7 +121,9 @@ async function warnOfLostSeed(
     const [first] = await readTopic(session, { topic, partition, max: 1, isolation: 'read_uncommitted' });
     const isSame = first !== undefined && isDeepStrictEqual([first.key, first.value], [seeded.key, seeded.value]);
     const isDeleted = Boolean(partitions[partition]?.startOffset) && !isSame;
-    if (!isDeleted && !(first && first.timestamp < (await retentionOf(session, topic)).oldestMs)) return;
+    const loadedAtMs = boundaries.find('loaded', id, partition)?.atMs ?? 0;
+    const agesFromMs = Math.max(first?.timestamp ?? Number.POSITIVE_INFINITY, loadedAtMs);
+    if (!isDeleted && agesFromMs >= (await retentionOf(session, topic)).oldestMs) return;
     const { brokers } = await session.client.metadata([]);
     const problem = isDeleted
       ? 'retention or a client has deleted records of the seed'

@@ -3,7 +3,7 @@
 import type { Seeding } from './load-seeds.ts';
 import type { StartupContent } from './startup-schemas.ts';
 
-export function hasSeedingWork({ seeds, journal }: Omit<Seeding, 'logger'>): boolean {
+export function hasSeedingWork({ seeds, journal }: Pick<Seeding, 'seeds' | 'journal'>): boolean {
   return seeds.length > 0 || journal?.exists === true;
 }
 

@@ -15,9 +15,9 @@ import type { GroupAddress } from '../../client/admin/group-type.ts';
 import type { ClusterClient } from '../../client/cluster-client.ts';
 import { sendConfigChanges } from '../../client/configs/alter-configs.ts';
 import { assertSuccess, requestError } from '../../client/request-errors.ts';
+import { keepBoundaries, loadedBoundaries } from '../boundaries.ts';
 import { ClientGate } from '../faults/client-gate.ts';
 import { type ClusterLinks, callAll, type TestkitNode } from '../link/cluster-links.ts';
-import { discountSavedTime } from '../reset/record-ages.ts';
 import type { StoredConfigs, StoredPartition, StoredSnapshot, StoredStartOffset } from '../reset/stored-snapshot.ts';
 import { inSession, type Session } from '../session.ts';
 import { copyLog } from './copy-log.ts';
@@ -48,8 +48,14 @@ export async function copySnapshot(cluster: ClusterLinks, from: StoredSnapshot):
   for (const node of nodes) node.service(ClientGate).hold(HOLD_KEY, HOLD_LIMIT_MS);
   await inSession({ cluster, caller: 'owner' }, (session) => {
     const copyLogs = async (): Promise<void> => {
-      // The brokers share their ages, and the home broker has the newest metadata.
-      discountSavedTime(cluster.home, from.topics);
+      // The home broker has the newest metadata.
+      const { image, clock } = cluster.home;
+      const loaded = from.topics.flatMap(({ name, partitions }) => {
+        const topicId = image().topicsByName.get(name)?.topicId;
+        const endOffsets = partitions.map(({ endOffset }) => endOffset);
+        return topicId === undefined ? [] : loadedBoundaries(topicId, endOffsets, clock.nowMs());
+      });
+      for (const node of nodes) keepBoundaries(node, loaded);
       const logs = from.topics.flatMap(({ name, partitions }) =>
         partitions.map((stored, partition) => copyPartition(session, nodes, { topic: name, partition, stored })),
       );

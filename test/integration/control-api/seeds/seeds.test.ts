@@ -26,18 +26,6 @@ describe('the records of the topics option', () => {
     expect(await kafka.records('orders')).toHaveLength(30);
   });
 
-  it('cause a warning if retention would delete them', async () => {
-    const warnings = [];
-    const records = [{ value: 1 }, { value: 2, timestamp: 1_700_000_000 }];
-    const topics = [
-      { name: 'expiring', records },
-      { name: 'kept', records, configs: { 'retention.ms': -1 } },
-    ];
-    const warn = (message, fields) => message.includes('retention.ms') && warnings.push(fields);
-    await start({ ephemeral: true, topics, logger: { warn } });
-    expect(warnings).toMatchObject([{ topic: 'expiring', record: 'records[1]' }]);
-  });
-
   it('cause a warning if they bring schema ids with them', async () => {
     const warnings = [];
     const topics = [
