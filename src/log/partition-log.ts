@@ -117,6 +117,16 @@ export class PartitionLog {
     return this.#state.logStartOffset;
   }
 
+  /** The offset up to which the control API's `emptyTopic` has deleted records. It is noted before they are deleted. */
+  get emptiedOffset(): Offset {
+    const emptied = this.#state.environment.ages?.boundaries.find(
+      'emptied',
+      this.topicId,
+      this.topicPartition.partition,
+    );
+    return Math.min(emptied?.endOffset ?? 0, this.logStartOffset);
+  }
+
   /** The offset of the next record. It includes records that are appended but not yet written to the file. */
   get logEndOffset(): Offset {
     return this.#state.logEndOffset;

@@ -223,7 +223,7 @@ export function newBrokerApis(options: BrokerApisOptions, parts: ServingParts): 
       ? new FetchCap({ capMs: config.fetchWaitCapMs, clock, timer, assignedMembers: parts.assignedMembers })
       : undefined,
     onBatchRejected: (batch, client) => reportRejectedBatch(eventServices, batch, client),
-    onOffsetOutOfRange: (fetch, client) => reportOffsetOutOfRange(eventServices, fetch, client),
+    onOffsetOutOfRange: (result, client) => reportOffsetOutOfRange(eventServices, result, client),
     blockedReaders: new BlockedReaderWatch({ events, clock, partitions: parts.partitions }),
     staleFetches: new StaleFetchWatch(events, clock),
     habits,

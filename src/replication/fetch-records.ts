@@ -91,6 +91,8 @@ export interface FetchResult {
   readonly divergingEpoch: { readonly epoch: LeaderEpoch; readonly endOffset: Offset } | null;
   /** The replica that the consumer should fetch from (KIP-392), or `noPreferredReplica`. */
   readonly preferredReadReplica: number;
+  /** The records come after those that the consumer asked for, because `emptyTopic` has deleted those. */
+  readonly skipsEmptied?: true;
 }
 
 export interface FetchServices {
@@ -248,8 +250,7 @@ class FetchRead {
     if (typeof partition === 'string') return this.#fail(fetch, partition);
 
     const { log } = partition;
-    const isBeforeReset = fetch.fetchOffset < partition.resetOffset && fetch.fetchOffset >= 0 && request.replicaId < 0;
-    const fetchOffset = isBeforeReset ? partition.resetOffset : fetch.fetchOffset;
+    const fetchOffset = this.#redirected(fetch.fetchOffset, partition);
     const preferred = request.preferredReplica?.(partition, fetchOffset) ?? null;
     if (preferred !== null) {
       this.urgent = true;
@@ -259,7 +260,7 @@ class FetchRead {
     }
 
     // The fetcher has diverged if its last epoch ends earlier in this log than in its own (KIP-595).
-    if (fetch.lastFetchedEpoch !== -1 && !isBeforeReset) {
+    if (fetch.lastFetchedEpoch !== -1 && fetchOffset === fetch.fetchOffset) {
       const end = log.endOffsetForEpoch(fetch.lastFetchedEpoch);
       if (end === null || fetchOffset < log.logStartOffset) return this.#fail(fetch, 'OFFSET_OUT_OF_RANGE');
       if (end.leaderEpoch < fetch.lastFetchedEpoch || end.endOffset < fetchOffset) {
@@ -282,6 +283,12 @@ class FetchRead {
     }
 
     return this.#readRecords(fetch, partition, fetchOffset);
+  }
+
+  /** A consumer continues after the records that a reset or `emptyTopic` has deleted. `Partition.resetOffset` says why. */
+  #redirected(fetchOffset: Offset, { resetOffset, log }: Partition): Offset {
+    if (this.#request.replicaId >= 0 || fetchOffset < 0) return fetchOffset;
+    return Math.max(fetchOffset, resetOffset, fetchOffset < log.logStartOffset ? log.emptiedOffset : 0);
   }
 
   /** Returns the partition if this broker may serve it to the fetcher. */
@@ -325,9 +332,8 @@ class FetchRead {
     if (read instanceof Promise) {
       this.#hasReadFile = true;
       return read.then((result) => {
-        const isOvertakenByReset =
-          result.kind === 'failed' && request.replicaId < 0 && fetchOffset < partition.resetOffset;
-        if (isOvertakenByReset) return this.#readPartition(fetch) ?? undefined;
+        const isOvertaken = result.kind === 'failed' && this.#redirected(fetchOffset, partition) > fetchOffset;
+        if (isOvertaken) return this.#readPartition(fetch) ?? undefined;
         // During the read, this log may have been truncated and refilled from another leader. A follower must not
         // append the new leader's records after the old leader's diverging records, so check the leadership again.
         const error = partition.checkLeadership(fetch.currentLeaderEpoch, request.leaderOnly);
@@ -378,7 +384,9 @@ class FetchRead {
     // The next batch is in another segment or exceeds a size limit, so waiting would not add it to the response.
     if (read.nextOffset < readableEndOffset(offsets, partition, isolation)) this.urgent = true;
     if (read.records.length > 0) this.#readPartitions.push(partition);
-    this.results.push(this.#result(fetch, offsets, read.records, aborted, null));
+    const result = this.#result(fetch, offsets, read.records, aborted, null);
+    const skipsEmptied = read.fetchOffset > Math.max(fetch.fetchOffset, partition.resetOffset);
+    this.results.push(skipsEmptied ? { ...result, skipsEmptied } : result);
   }
 
   #fail(fetch: FetchPartition, error: ErrorName): null {

@@ -26,6 +26,7 @@ export type ReplicaLog = Pick<
   | 'offline'
   | 'updateConfig'
   | 'logStartOffset'
+  | 'emptiedOffset'
   | 'logEndOffset'
   | 'writtenEndOffset'
   | 'segmentTimes'

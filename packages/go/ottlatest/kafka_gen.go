@@ -447,7 +447,8 @@ func (k *Kafka) TrimTopic(topic string, options TrimOptions) []TrimmedPartition 
 	return result
 }
 
-// EmptyTopic deletes all records of a topic. Its offsets keep increasing, so consumers can stay connected.
+// EmptyTopic deletes all records of a topic. Its offsets keep increasing, and its consumers continue with the next
+// record.
 func (k *Kafka) EmptyTopic(topic string) []TrimmedPartition {
 	k.t.Helper()
 	result, err := k.broker.EmptyTopic(context.Background(), topic)

@@ -14,7 +14,7 @@ func (b *Broker) TrimTopic(ctx context.Context, topic string, options TrimOption
 	return fetch[[]TrimmedPartition](ctx, b, post("topics", topic, "trim").withBody(body))
 }
 
-// EmptyTopic deletes all records of a topic. Its offsets keep increasing, so consumers can stay connected.
+// EmptyTopic deletes all records of a topic. Its offsets keep increasing, and its consumers continue with the next record.
 func (b *Broker) EmptyTopic(ctx context.Context, topic string) ([]TrimmedPartition, error) {
-	return b.TrimTopic(ctx, topic, TrimOptions{To: Latest()})
+	return b.TrimTopic(ctx, topic, TrimOptions{To: Latest(), RedirectConsumers: true})
 }

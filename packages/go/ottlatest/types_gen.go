@@ -132,6 +132,8 @@ type TrimOptions struct {
 	To SeekTarget `json:"-"`
 	// Partition defaults to every partition of the topic.
 	Partition *int `json:"partition,omitempty"`
+	// RedirectConsumers says whether a consumer that is behind continues at the new start, whatever its auto.offset.reset.
+	RedirectConsumers bool `json:"redirectConsumers,omitempty"`
 	// DryRun says whether to return the result without deleting anything.
 	DryRun bool `json:"dryRun,omitempty"`
 }

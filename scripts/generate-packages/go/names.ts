@@ -174,7 +174,7 @@ export const EMBEDDED: Table = {
 
 /** The options for which false is the default. Any other optional boolean is a pointer, so that false can be sent. */
 export const FLAGS = `cluster consumer decode deleteTopics dryRun formatTimes internal keepPartitions keepTimestamps
-  leaders normalize permanent producer schemas share`.split(/\s+/);
+  leaders normalize permanent producer redirectConsumers schemas share`.split(/\s+/);
 
 export const FIELD_NAMES: Table = {
   'Info.openapi': 'OpenAPI',

@@ -194,7 +194,8 @@ export const ENUMS: Record<string, string> = {
 };
 
 /** The boolean fields whose setters take no argument. */
-export const FLAGS = /^(decode|disconnect|dryRun|formatTimes|hold|keepPartitions|keepTimestamps|leaders|spread)$/;
+export const FLAGS =
+  /^(decode|disconnect|dryRun|formatTimes|hold|keepPartitions|keepTimestamps|leaders|redirectConsumers|spread)$/;
 
 /** The integer fields that are an `int`. Any other is a `long`, unless it is a time. */
 export const INTS =

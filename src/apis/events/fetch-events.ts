@@ -2,13 +2,13 @@
 
 import type { EventSink } from '../../base/event-log.ts';
 import { partitionName, text } from '../../base/event-text.ts';
-import type { FetchPartition } from '../../replication/fetch-records.ts';
+import type { FetchResult } from '../../replication/fetch-records.ts';
 import type { PartitionLookup } from '../../replication/partition-lookup.ts';
 import { type Client, clientFields, clientName } from './response-observer.ts';
 
 export function reportOffsetOutOfRange(
   { events, partitions }: { readonly events: EventSink; readonly partitions: PartitionLookup },
-  { topic, partition, fetchOffset: offset }: FetchPartition,
+  { request: { topic, partition, fetchOffset: offset }, skipsEmptied }: FetchResult,
   client: Client,
 ): void {
   const found = partitions.find(topic, partition);
@@ -19,18 +19,18 @@ export function reportOffsetOutOfRange(
   if (offset > logEndOffset) why = text`the log ends at offset ${logEndOffset}`;
   if (offset >= 0 && offset < logStartOffset) why = text`the records before offset ${logStartOffset} have been deleted`;
   const setting = 'auto.offset.reset';
+  const outcome = skipsEmptied ? text`it continues there` : text`its ${setting} decides where it continues`;
   events.report({
     kind: 'offset-out-of-range',
     message: 'fetch offset is out of range',
-    explanation: text`${clientName(client)} fetched offset ${offset} of ${partitionName(topic, partition)}, but ${why}, so its ${setting} decides where it continues`,
+    explanation: text`${clientName(client)} fetched offset ${offset} of ${partitionName(topic, partition)}, but ${why}, so ${outcome}`,
     fields: {
       topic,
       partition,
-      error: 'OFFSET_OUT_OF_RANGE',
       offset,
       logStartOffset,
       logEndOffset,
-      setting,
+      ...(!skipsEmptied && { error: 'OFFSET_OUT_OF_RANGE', setting }),
       ...clientFields(client),
     },
     repeatKey: `${topic} ${partition} ${client.clientId}`,

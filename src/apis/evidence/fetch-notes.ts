@@ -187,12 +187,12 @@ export function noteResults(
   for (let index = 0; index < reads.length; index++) {
     const read = reads[index];
     if (read === undefined) continue;
-    const { records, error, logStartOffset, highWatermark } = results[index]!;
+    const { records, error, logStartOffset, highWatermark, skipsEmptied } = results[index]!;
     const { offset } = read;
 
     read.isWaiting = false;
     if (read.firstLogStartOffset < 0) read.firstLogStartOffset = logStartOffset;
-    if (error === 'OFFSET_OUT_OF_RANGE') {
+    if (error === 'OFFSET_OUT_OF_RANGE' || skipsEmptied) {
       read.outOfRangeOffset = offset;
       read.outOfRangeMs = nowMs;
     }
@@ -200,7 +200,7 @@ export function noteResults(
     if (!isSent || records.length < batch.RECORD_BATCH_OVERHEAD || batch.sizeInBytes(records, 0) > records.length)
       continue;
 
-    // Only after a reset does a fetch below the start of the log return records, and they begin at that start.
+    // Only after a reset or `emptyTopic` does a fetch below the start of the log return records, and they begin at that start.
     read.offset = Math.max(offset, logStartOffset);
     noteDelivery(read, highWatermark, nowMs);
   }

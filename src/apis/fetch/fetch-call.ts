@@ -37,8 +37,8 @@ export interface FetchServices {
   readonly replicaSelector: ReplicaSelector | null;
   readonly quotas: Pick<ClientQuotas, 'chargeFetched' | 'refundFetched' | 'chargeTime' | 'fetchBytesMax'>;
   readonly monitor?: Pick<RequestMonitor, 'alsoAs'>;
-  /** Called for each partition for which a consumer receives OFFSET_OUT_OF_RANGE. */
-  readonly onOffsetOutOfRange?: (fetch: FetchResult['request'], context: RequestContext) => void;
+  /** Called for each partition for which a consumer receives OFFSET_OUT_OF_RANGE, or skips the records of an emptied topic. */
+  readonly onOffsetOutOfRange?: (result: FetchResult, context: RequestContext) => void;
   readonly blockedReaders?: Pick<BlockedReaderWatch, 'fetchedCommitted'>;
   readonly staleFetches?: Pick<StaleFetchWatch, 'failed'>;
 }

@@ -92,8 +92,9 @@ function respond(services: FetchServices, context: RequestContext, outcome: Outc
   for (const result of selected.results) {
     const { topic, topicId } = result.request;
     const { error } = result;
+    if (result.skipsEmptied) services.onOffsetOutOfRange?.(result, context);
     if (error !== 'NONE' && outcome.fromConsumer && !context.injectedErrors?.(topic, result.request.partition)) {
-      if (error === 'OFFSET_OUT_OF_RANGE') services.onOffsetOutOfRange?.(result.request, context);
+      if (error === 'OFFSET_OUT_OF_RANGE') services.onOffsetOutOfRange?.(result, context);
       if (error === 'UNKNOWN_LEADER_EPOCH' || (error === 'UNKNOWN_TOPIC_ID' && responses.at(-1)?.topicId !== topicId)) {
         services.staleFetches?.failed(result.request, error, context);
       }

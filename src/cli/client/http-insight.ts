@@ -1,4 +1,4 @@
-/** Lets the CLI learn from Ottla's HTTP API what the Kafka protocol does not report about a group. */
+/** Lets the CLI learn from Ottla's HTTP API what the Kafka protocol does not offer. */
 
 import type { BrokerInsight } from '../../toolkit/client/broker-insight.ts';
 import { TestkitError } from '../../toolkit/public/errors.ts';
@@ -47,6 +47,14 @@ export function httpInsight(http: Backend): BrokerInsight {
         if (!(error instanceof TestkitError)) throw error;
         return error.code === 'OTTLA_TIMEOUT' && error.kafkaError === 'NON_EMPTY_GROUP';
       }
+    },
+
+    async redirectConsumers({ name: topic }, partitions) {
+      for (const { partition, startOffset: offset } of partitions) {
+        const input = { topic, partition, to: { offset }, redirectConsumers: true };
+        if ((await unlessFailed(() => http('trimTopic', input))) === undefined) return false;
+      }
+      return true;
     },
 
     explain: async (options) => (isServed ? http('explain', options) : undefined),

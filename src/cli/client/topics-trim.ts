@@ -58,7 +58,7 @@ export function defineTrims(topics: Command, select: Select): void {
 async function trimAll(context: Context, names: string[], to: TrimOptions['to'], flags: TrimFlags): Promise<void> {
   const { kafka, output, session } = context;
   const { partition, dryRun = false } = flags;
-  const input = { to, ...given({ partition }) };
+  const input = { to, redirectConsumers: to === 'latest', ...given({ partition }) };
   const place = (topic: string): string =>
     `${partition === undefined ? '' : `partition ${partition} of `}topic ${quoted(topic)}`;
   const confirmed = new Map<string, TrimPlan>();

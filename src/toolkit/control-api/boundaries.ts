@@ -2,11 +2,12 @@
 import { errorMessage } from '../../base/error-text.ts';
 import type { LogBoundary } from '../../base/log-boundaries.ts';
 import { isDiskError } from '../../log/storage-error.ts';
-import { askAll } from './broker-insight.ts';
+import { TestkitError } from '../public/errors.ts';
 import type { ClusterLinks, NodeOperation, TestkitNode } from './link/cluster-links.ts';
 
 /** A broker's metadata may lack a topic for this long after its creation. */
 const METADATA_LAG_MS = 60_000;
+const CALL_TIMEOUT_MS = 5000;
 
 /** Adds boundaries on every broker, and returns all that the brokers have. */
 export type ShareBoundaries = (added: readonly LogBoundary[]) => Promise<readonly LogBoundary[]>;
@@ -23,7 +24,15 @@ export const addBoundaries = {
 
 /** Leaves out the brokers that are down, or do not offer their links. */
 export function sharingIn(cluster: ClusterLinks): ShareBoundaries {
-  return async (added) => (await askAll(cluster, addBoundaries, added)).flatMap((known) => known ?? []);
+  return async (added) => {
+    const calls = cluster.brokerIds().map((nodeId) =>
+      cluster.call(nodeId, addBoundaries, added, CALL_TIMEOUT_MS).catch((error: unknown) => {
+        if (error instanceof TestkitError) return [];
+        throw error;
+      }),
+    );
+    return (await Promise.all(calls)).flat();
+  };
 }
 
 /** Catches up after a restart, or on a new disk. */

@@ -6,6 +6,7 @@ import { SUPER_USER_PERMISSIONS } from '../../security/authorization/permissions
 import type { BrokerInsight } from '../client/broker-insight.ts';
 import { TestkitError } from '../public/errors.ts';
 import type { EventFilter, KafkaEvent } from '../public/events.ts';
+import { sharingIn } from './boundaries.ts';
 import { disconnectedClients } from './clients/disconnected-clients.ts';
 import { readHistory, readTransactionEnds } from './delivery/history.ts';
 import { readEvents } from './events/node-events.ts';
@@ -81,6 +82,13 @@ export function brokerInsight(cluster: ClusterLinks, caller: Caller): BrokerInsi
         ),
       );
       return memberIds.every((id) => departed.has(id));
+    },
+    async redirectConsumers({ topicId }, partitions) {
+      const emptied = { kind: 'emptied', topicId, atMs: cluster.home.clock.nowMs() } as const;
+      await sharingIn(cluster)(
+        partitions.map(({ partition, startOffset }) => ({ ...emptied, partition, endOffset: startOffset })),
+      );
+      return true;
     },
 
     home: {

@@ -70,9 +70,9 @@ export abstract class Testkit extends PlainMethods {
     return this.#call('trimTopic', { ...options, to: withMilliseconds(to, 'timestamp'), topic });
   }
 
-  /** Deletes all records of a topic. Its offsets keep increasing, so consumers can stay connected. */
+  /** Deletes all records of a topic. Its offsets keep increasing, and its consumers continue with the next record. */
   async emptyTopic(topic: string): Promise<TrimmedPartition[]> {
-    return this.#call('trimTopic', { to: 'latest', topic });
+    return this.#call('trimTopic', { to: 'latest', redirectConsumers: true, topic });
   }
 
   /** Returns all settings of a broker, or for `'all'` only the dynamic settings that all brokers share. */

@@ -44,6 +44,8 @@ export interface TrimOptions {
   readonly to: 'latest' | { readonly offset: number } | { readonly timestamp: number | Date };
   /** Defaults to every partition. */
   readonly partition?: number;
+  /** Makes a consumer that is behind continue at the new start, whatever its `auto.offset.reset`. `emptyTopic` does that. */
+  readonly redirectConsumers?: boolean;
   /** Returns the result without deleting anything. */
   readonly dryRun?: boolean;
 }

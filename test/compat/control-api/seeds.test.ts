@@ -1,7 +1,7 @@
 // Seeds in real processes, which can be killed and which `ottla wait` can observe.
 import { existsSync, statSync, writeFileSync } from 'node:fs';
 import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
-import { connect } from '../../../src/index.ts';
+import { Broker, connect } from '../../../src/index.ts';
 import { ottlaMainPath } from '../../support/clusters/brokers.ts';
 import { freePortRow, runOrThrow, startProcess, temporaryFolder } from '../../support/processes.ts';
 import { until } from '../../support/until.ts';
@@ -66,4 +66,37 @@ it('a cluster that restarts warns of an expired seed', async () => {
   const second = start(port, ...args);
   await offsetsAfterWait(port);
   await until(() => second.output().includes('to load the seed again'));
+});
+
+it('a cluster ages an old seed and an old snapshot from their loading, also after a restart', async () => {
+  const old = { value: 'old', timestamp: Date.now() - 30 * 86_400_000 };
+  writeFileSync(`${folder.path}/old.jsonl`, JSON.stringify(old));
+  const source = await Broker.start({ port: 0, ephemeral: true, topics: [{ name: 'copied', records: [old] }] });
+  onTestFinished(() => source.stop());
+  const file = `${folder.path}/old.json`;
+  await runOrThrow(process.execPath, [ottlaMainPath(), 'snapshot', 'export', file, '-b', source.bootstrapServers]);
+
+  const port = await freePortRow(2);
+  const settings = ['log.initial.task.delay.ms=0', 'log.retention.check.interval.ms=10'];
+  const args = [
+    '--brokers',
+    '2',
+    '--data-dir',
+    `${folder.path}/old`,
+    ...settings.flatMap((each) => ['--override', each]),
+  ];
+  for (const content of [['--from', file, '--seed', `seeded=${folder.path}/old.jsonl`], []]) {
+    const ottla = start(port, ...args, ...content);
+    await offsetsAfterWait(port);
+    const kafka = await connect(`localhost:${port}`);
+    await kafka.createTopic(`written-${content.length}`, { partitions: 2 });
+    await kafka.produce(
+      `written-${content.length}`,
+      [0, 1].map((partition) => ({ ...old, partition })),
+    );
+    await until(async () => (await kafka.records(`written-${content.length}`)).length === 0);
+    for (const topic of ['seeded', 'copied'])
+      expect(await kafka.records(topic)).toMatchObject([{ timestamp: old.timestamp }]);
+    await ottla.stop();
+  }
 });

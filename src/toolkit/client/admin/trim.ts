@@ -22,6 +22,7 @@ export const REPLICATION_TIMEOUT_MS = 5000;
 export interface TrimPlan {
   readonly topic: TopicMetadata;
   readonly partitions: TrimmedPartition[];
+  readonly redirectsConsumers: boolean;
 }
 
 export async function trimTopic(session: ClientSession, input: Input<'trimTopic'>): Promise<TrimmedPartition[]> {
@@ -45,13 +46,13 @@ export async function planTrim(session: ClientSession, input: Input<'trimTopic'>
     startOffset: Math.max(offset, startOffset),
     deleted: Math.max(offset - startOffset, 0),
   }));
-  return { topic, partitions };
+  return { topic, partitions, redirectsConsumers: input.redirectConsumers === true };
 }
 
-export async function applyTrim(
-  { client }: ClientSession,
-  { topic, partitions }: TrimPlan,
-): Promise<TrimmedPartition[]> {
+export async function applyTrim(session: ClientSession, plan: TrimPlan): Promise<TrimmedPartition[]> {
+  const { client } = session;
+  const { topic, partitions } = plan;
+  const leavesConsumers = plan.redirectsConsumers && !(await redirectConsumers(client, plan));
   const pending = new Map(partitions.map(({ partition, startOffset }) => [partition, startOffset]));
   try {
     await client.retrying(() => deleteRecords(client, topic, pending));
@@ -62,7 +63,22 @@ export async function applyTrim(
     const kafkaError = error.kafkaError === null ? {} : { kafkaError: error.kafkaError };
     throw new TestkitError(error.code, `${error.message} The records of ${names} were deleted.`, kafkaError);
   }
+  if (leavesConsumers && partitions.some(({ deleted }) => deleted > 0)) {
+    session.warn?.(
+      `A consumer that had not read all of topic ${quoted(topic.name!)} now follows its auto.offset.reset, and with "latest" it ` +
+        'skips the records that are written until then. Seek each such group to the earliest offset before you write.',
+    );
+  }
   return partitions;
+}
+
+/** This comes before the deletion, because a busy consumer would otherwise get OFFSET_OUT_OF_RANGE in between. */
+async function redirectConsumers(client: ClusterClient, { topic, partitions }: TrimPlan): Promise<boolean> {
+  if (client.insight?.redirectConsumers === undefined) return false;
+  // Deleting nothing shows that the caller may delete, and that the topic allows it.
+  await client.retrying(() => deleteRecords(client, topic, new Map(partitions.map(({ partition }) => [partition, 0]))));
+  const used = partitions.filter(({ startOffset }) => startOffset > 0);
+  return client.insight.redirectConsumers({ name: topic.name!, topicId: topic.topicId }, used);
 }
 
 /** `pending` has the new start offsets by partition. Each partition that succeeds is removed from it. */

@@ -8,7 +8,7 @@ import { groupedBy } from '../../../base/grouped-by.ts';
 import { quoted } from '../../../base/phrases.ts';
 import type { SliceBudget } from '../../../base/steps.ts';
 import { timeSlices } from '../../../base/time-slices.ts';
-import { errorName } from '../../../wire/errors.ts';
+import { errorCode, errorName } from '../../../wire/errors.ts';
 import { describeProducersRequest, describeProducersResponse } from '../../../wire/schema/describe-producers.ts';
 import { TestkitError } from '../../public/errors.ts';
 import { EARLIEST, LATEST, type LocatedPartition, type LogRange, partitionsOf } from '../admin/log-offsets.ts';
@@ -152,7 +152,8 @@ export class TopicLog {
         return [];
       }
       assertSuccess(`read topic ${quoted(this.name)}`, response);
-      if (response.throttleTimeMs === 0) return response.responses[0]?.partitions ?? [];
+      if (response.throttleTimeMs === 0)
+        return withDeletions(response.responses[0]?.partitions ?? [], new Map(offsets));
       // A response that exceeds the caller's quota has no records.
       await pause(this.session, Math.min(response.throttleTimeMs, THROTTLE_PAUSE_MAX_MS));
     }
@@ -173,4 +174,16 @@ export class TopicLog {
     this.#located = partitionsOf(metadata);
     return true;
   }
+}
+
+/** After a reset or `emptyTopic`, Ottla returns later records for a deleted offset. A scan needs Kafka's error instead. */
+function withDeletions(
+  partitions: readonly FetchedPartition[],
+  offsets: ReadonlyMap<number, number>,
+): FetchedPartition[] {
+  return partitions.map((fetched) =>
+    fetched.errorCode === 0 && offsets.get(fetched.partitionIndex)! < fetched.logStartOffset
+      ? { ...fetched, errorCode: errorCode('OFFSET_OUT_OF_RANGE'), records: null }
+      : fetched,
+  );
 }

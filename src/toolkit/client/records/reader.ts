@@ -291,7 +291,13 @@ export class Reader {
     const { partition } = cursor;
     if (errorName(fetched.errorCode) === 'OFFSET_OUT_OF_RANGE') return this.#returnToLog(cursor).then(() => 0);
     if (fetched.errorCode !== 0) throw readError(this.#topic, partition, fetched.errorCode);
-    const { lastStableOffset, highWatermark } = fetched;
+    const { logStartOffset, lastStableOffset, highWatermark } = fetched;
+    // After a reset or `emptyTopic`, Ottla returns no error for a deleted offset.
+    if (cursor.offset < logStartOffset) {
+      this.#options.onDeleted?.({ partition, offset: cursor.offset, endOffset: logStartOffset });
+      cursor.offset = logStartOffset;
+      return 0;
+    }
     cursor.openTransactionOffset = lastStableOffset >= 0 && lastStableOffset < highWatermark ? lastStableOffset : null;
     const isCommitted = this.isolation === 'read_committed';
     const isAborted = abortedBatchTest(fetched);

@@ -22,7 +22,11 @@ export function EmptyTopicDialog({
   onClose: () => void;
 }): JSX.Element {
   return (
-    <DeletionDialog title={`Empty topic ${topic}?`} input={{ topic, to: 'latest' }} {...handlers}>
+    <DeletionDialog
+      title={`Empty topic ${topic}?`}
+      input={{ topic, to: 'latest', redirectConsumers: true }}
+      {...handlers}
+    >
       <p>The topic keeps its partitions and settings, and its offsets continue from where they are.</p>
     </DeletionDialog>
   );
@@ -101,7 +105,7 @@ function DeletionDialog({ title, input, onDeleted, onClose, children }: Deletion
     // The previewed offsets keep the records that have arrived since the count.
     const trimmed: TrimmedPartition[] = [];
     for (const { partition, startOffset: offset } of preview.data!.filter(({ deleted }) => deleted > 0)) {
-      trimmed.push(...(await call('trimTopic', { topic: input!.topic, partition, to: { offset } })));
+      trimmed.push(...(await call('trimTopic', { ...input!, partition, to: { offset } })));
     }
     toast(`Deleted ${amountOf(trimmed)}.`);
     onDeleted?.();

@@ -71,6 +71,10 @@ export const adminOperations = {
           v.description('The new start of the log: its end, an offset, or the first record at or after a timestamp.'),
         ),
         partition: optional(integer(0, INT32_MAX), 'Defaults to every partition of the topic.'),
+        redirectConsumers: optional(
+          flag(),
+          'Whether a consumer that is behind continues at the new start, whatever its auto.offset.reset.',
+        ),
         dryRun: optional(flag(), 'Whether to return the result without deleting anything.'),
       }),
     run: trimTopic,

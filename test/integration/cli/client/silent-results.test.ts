@@ -91,6 +91,7 @@ const two = [{ value: 'a' }, { value: 'b' }];
 test.each([
   ['retention', (kafka) => kafka.advance('2d')],
   ['a trim', (kafka) => kafka.trimTopic('orders', { to: 'latest' })],
+  ['emptyTopic', (kafka) => kafka.emptyTopic('orders')],
 ])('a wait says that %s deleted unread records', async (_, remove) => {
   const started = await start();
   const { kafka, stderrOf } = started;
@@ -102,6 +103,22 @@ test.each([
   expect(await stderrOf('consume orders --group g --until-end')).toContain('2 offsets of orders-0 from offset 0');
   await stderrOf('groups seek g --topic orders --to latest');
   expect(await waitWarnings(started)).toEqual([]);
+});
+
+test('a wait counts what a member has skipped after emptyTopic', async () => {
+  const started = await start();
+  const { kafka } = started;
+  const client = await clientOf(kafka.bootstrapServers);
+  await joinConsumerGroup(client, 'g', 'member');
+  await kafka.produce('orders', two);
+  await kafka.emptyTopic('orders');
+  await kafka.produce('orders', two);
+  expect(await fetchFrom(client, 'orders', 0)).toMatchObject({ firstOffset: 2 });
+  const { groups } = await client.send('ConsumerGroupDescribe', 0, { groupIds: ['g'] });
+  const member = { memberId: 'member', generationIdOrMemberEpoch: groups[0].members[0].memberEpoch };
+  const topics = [{ name: 'orders', partitions: [{ partitionIndex: 0, committedOffset: 4 }] }];
+  await client.send('OffsetCommit', 9, { groupId: 'g', ...member, topics });
+  expect(await waitWarnings(started)).toEqual(thrice('2 offsets of orders-0 from offset 0'));
 });
 
 test('a wait counts what a member never committed or has skipped, but not what a reset removed', async () => {

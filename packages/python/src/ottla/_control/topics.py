@@ -31,7 +31,13 @@ class TopicsApi(BaseApi):
     def empty_topic(
         self, topic: str, *, partition: int | None = None, dry_run: bool | None = None
     ) -> list[models.TrimmedPartition]:
-        """Deletes all records. The offsets keep increasing, so consumers can stay connected."""
+        """Deletes all records. The offsets keep increasing, and consumers continue with the next record."""
         return self._port.call(
-            "trimTopic", list[models.TrimmedPartition], topic=topic, to="latest", partition=partition, dry_run=dry_run
+            "trimTopic",
+            list[models.TrimmedPartition],
+            topic=topic,
+            to="latest",
+            partition=partition,
+            redirect_consumers=True,
+            dry_run=dry_run,
         )

@@ -72,9 +72,9 @@ public sealed interface TopicsApi permits ControlApi {
     return bind(http(this).post(topicPath(topic) + "/partitions", Map.of("total", total)), TopicDetails.class);
   }
 
-  /** Deletes all records of a topic. Its offsets keep increasing, so consumers can stay connected. */
+  /** Deletes all records of a topic. Its offsets keep increasing, and its consumers continue with the next record. */
   default List<TrimmedPartition> emptyTopic(String topic) {
-    return trimTopic(topic, Trim.toLatest());
+    return trimTopic(topic, Trim.toLatest().redirectConsumers());
   }
 
   // The rest of this file is generated. Add hand-written members above this line.

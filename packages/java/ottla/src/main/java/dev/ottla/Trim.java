@@ -33,6 +33,12 @@ public final class Trim extends Fields {
     return this;
   }
 
+  /** With this, a consumer that is behind continues at the new start, whatever its auto.offset.reset. */
+  public Trim redirectConsumers() {
+    set("redirectConsumers", true);
+    return this;
+  }
+
   /** Makes the call return the result without deleting anything. */
   public Trim dryRun() {
     set("dryRun", true);
