@@ -80,7 +80,7 @@ it('does not redirect after an emptying that was refused', async () => {
 });
 
 it('warns, and moves no offset, if the broker has no HTTP API', async () => {
-  const kafka = await start({ config: { ...CONFIG, 'ottla.http.listeners': '' } });
+  const kafka = await start({ config: { ...CONFIG, 'ottla.http.enable': false } });
   await write(kafka, 'orders', 'a', 'b');
   await kafka.seek('billing', { topic: 'orders', to: { offset: 1 } });
   const result = await cliOf(kafka)('topics empty orders');
