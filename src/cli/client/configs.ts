@@ -125,7 +125,7 @@ async function remove(context: Context, target: Target, names: readonly string[]
   const entries = await read(context, target).catch(nullIfDenied);
   await change(context, target, Object.fromEntries(names.map((name) => [name, null])));
   const before = entries?.filter(({ source }) => source === ownSource(target)).map(({ name }) => name) ?? null;
-  const { removed, sentence } = removedNames({ ...flags, names, before, title: titleOf(target) });
+  const { removed, sentence } = removedNames({ ...flags, names, before, title: titleOf(target), preposition: 'from' });
   await context.output.done({ ...target, removed }, sentence);
 }
 

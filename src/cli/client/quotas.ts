@@ -111,6 +111,6 @@ async function remove(
   await kafka('setQuotas', { ...entity, quotas: removalOf(names) });
   const own = all?.filter((each) => FIELDS.every((field) => each[field] === entity[field]));
   const before = own?.flatMap(({ quotas }) => Object.keys(quotas)) ?? null;
-  const { removed, sentence } = removedNames({ ...flags, names, before, title });
+  const { removed, sentence } = removedNames({ ...flags, names, before, title, preposition: 'for' });
   await output.done({ ...entity, quotas: removalOf(removed) }, sentence);
 }

@@ -12,6 +12,7 @@ interface Removal extends RemovalFlags {
   readonly before: readonly string[] | null;
   /** The owner of the names, such as `topic "orders"`. */
   readonly title: string;
+  readonly preposition: 'from' | 'for';
 }
 
 export function addIfExistsFlag(command: Command): Command {
@@ -19,9 +20,10 @@ export function addIfExistsFlag(command: Command): Command {
 }
 
 /** Returns the names that were removed, with the sentence that reports them. Throws if there are none. */
-export function removedNames({ names, before, title, ifExists }: Removal): { removed: string[]; sentence: string } {
+export function removedNames(removal: Removal): { removed: string[]; sentence: string } {
+  const { names, before, title, preposition, ifExists } = removal;
   const removed = names.filter((name) => before?.includes(name) ?? true);
-  if (removed.length > 0) return { removed, sentence: `Removed ${removed.join(', ')} from ${title}.` };
+  if (removed.length > 0) return { removed, sentence: `Removed ${removed.join(', ')} ${preposition} ${title}.` };
   const sentence = `Nothing was removed, because no ${names.join(' or ')} is set for ${title}.`;
   if (ifExists !== true) throw new TestkitError('OTTLA_NOT_FOUND', `${sentence} To succeed anyway, add --if-exists.`);
   return { removed, sentence };
