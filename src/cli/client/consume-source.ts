@@ -46,27 +46,23 @@ export async function openSource(context: Context, topics: readonly string[], fl
   const selection =
     group === undefined ? { sinceMs: since, describesBatches: until !== undefined } : { stopsAtLater: true };
   const limits: ReadLimits = { isolation, follow: untilEnd !== true, untilMs: until, ...selection };
-  const known = group === undefined ? new Set<string>() : await committedTopics(session, group);
+  const hasOffsets = group !== undefined && (await hasCommitted(session, group));
   const starts: TopicStart[] = [];
   for (const topic of topics) {
     const from = await startOf(session, topic, flags);
     // A commit would pass the older records of a partition that the group has yet to read.
-    starts.push({
-      topic,
-      partitions: flags.partition,
-      from: from === 'latest' && known.has(topic) ? 'earliest' : from,
-    });
+    starts.push({ topic, partitions: flags.partition, from: from === 'latest' && hasOffsets ? 'earliest' : from });
   }
   const source = await TopicsReader.open(session, starts, limits);
-  const topicsAtEnd = starts.flatMap(({ topic, from }) => (from === 'latest' ? topic : []));
+  const startsAtEnd = starts[0]!.from === 'latest';
   if (group !== undefined) {
     return joinGroup(
       context,
-      { group, topics, limits, starts: source.offsets, commitsStarts: known.size === 0 },
-      topicsAtEnd,
+      { group, topics, limits, starts: source.offsets, commitsStarts: !hasOffsets },
+      startsAtEnd,
     );
   }
-  const skipsRecords = topicsAtEnd.length > 0 && source.offsets.some(({ offset }) => offset > 0);
+  const skipsRecords = startsAtEnd && source.offsets.some(({ offset }) => offset > 0);
   if (!source.isDone && source.progress.remaining === 0) {
     output.hint(
       `Waiting for new records.${skipsRecords ? ' Use --from-beginning to see the existing ones.' : ''} Press Ctrl-C to stop.`,
@@ -75,9 +71,9 @@ export async function openSource(context: Context, topics: readonly string[], fl
   return { source, skipsRecords, close: async () => undefined };
 }
 
-async function committedTopics({ client }: ClientSession, id: string): Promise<Set<string>> {
+async function hasCommitted({ client }: ClientSession, id: string): Promise<boolean> {
   const read = async () => committedOffsets({ client, id, coordinator: await client.coordinator('group', id) });
-  return new Set((await client.retrying(read, OUTAGE_MAX_MS)).map(({ topic }) => topic));
+  return (await client.retrying(read, OUTAGE_MAX_MS)).length > 0;
 }
 
 async function startOf(session: ClientSession, topic: string, flags: SourceFlags): Promise<ReadOptions['from']> {
@@ -91,11 +87,7 @@ async function startOf(session: ClientSession, topic: string, flags: SourceFlags
 
 type Membership = Omit<GroupOptions, 'coordination' | 'onAssigned'>;
 
-async function joinGroup(
-  context: Context,
-  membership: Membership,
-  topicsAtEnd: readonly string[],
-): Promise<OpenSource> {
+async function joinGroup(context: Context, membership: Membership, startsAtEnd: boolean): Promise<OpenSource> {
   const { session, output } = context;
   // The member must outlive the broker whose address the user gave.
   const { brokers } = await session.client.retrying(() => session.client.metadata([]));
@@ -114,22 +106,17 @@ async function joinGroup(
         },
       },
       coordination: connect(context, addresses),
-      onAssigned: assignmentReporter(output, membership, topicsAtEnd),
+      onAssigned: assignmentReporter(output, membership, startsAtEnd),
     },
   );
   return { source, skipsRecords: false, close: () => source.close().finally(fetching.close) };
 }
 
-function assignmentReporter(
-  output: Output,
-  { group }: Membership,
-  topicsAtEnd: readonly string[],
-): GroupOptions['onAssigned'] {
+function assignmentReporter(output: Output, { group }: Membership, startsAtEnd: boolean): GroupOptions['onAssigned'] {
   return (positions) => {
     if (positions.length === 0) return output.warn(`group ${quoted(group)} has assigned no partitions to this member.`);
     output.hint(`Reading ${listed(positions, (each) => `${partitionName(each)} from offset ${each.offset}`)}.`);
-    const atEnd = positions.filter(({ topic }) => topicsAtEnd.includes(topic));
-    if (atEnd.some(({ offset, committedOffset }) => committedOffset === undefined && offset > 0)) {
+    if (startsAtEnd && positions.some(({ offset, committedOffset }) => committedOffset === undefined && offset > 0)) {
       output.hint(
         wording`The group had no offsets, so it starts after the existing records. "${ottlaClient('groups', 'seek')}" moves it back.`,
       );

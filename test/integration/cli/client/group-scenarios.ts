@@ -56,9 +56,8 @@ export function groupScenarios(bootstrap: () => string): void {
     await ok('groups seek partial --topic partial --partition 0 --to earliest');
     const first = await ok('consume partial --group partial --max 1');
     expect(await committed()).toHaveLength(1);
-    // The group is new to this topic, so it waits for new records.
-    expect(await ok('consume unrelated --group partial --timeout 1s')).toBe('');
-    expect(await committed()).toHaveLength(1);
+    expect(await ok('consume unrelated --group partial --max 1')).toBe('d\n');
+    expect(await committed()).toHaveLength(2);
     const rest = await ok('consume partial --group partial --max 2');
     expect(linesOf(first + rest).sort()).toEqual(['a', 'b', 'c']);
   });
