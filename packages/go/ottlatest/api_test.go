@@ -45,6 +45,10 @@ func TestRecordsKeepEveryByte(t *testing.T) {
 	copied.Offset = records[0].Offset
 	equal(t, copied, records[0])
 
+	copied.Transaction = "aborted"
+	_, err := shared.Produce(ctx, "bytes", copied.Copy())
+	failsWith(t, err, CodeInvalidArgument, "would commit it")
+
 	last := time.UnixMilli(math.MaxInt64)
 	equal(t, kafka.Produce("bytes", NewRecord{Timestamp: last})[0].Timestamp, last)
 }

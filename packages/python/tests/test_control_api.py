@@ -47,6 +47,9 @@ def test_a_record_that_was_read_can_be_written_again(ottla):
     [same], [changed] = (ottla.records("narrow", partition=partition) for partition in (0, 1))
     assert (same.value, same.raw_headers, same.timestamp) == (read.value, read.raw_headers, read.timestamp)
     assert changed.value == b"new"
+    for record in (dataclasses.replace(read, transaction="aborted"), {"value": "v", "transaction": "open"}):
+        with fails("OTTLA_INVALID_ARGUMENT", "would commit it"):
+            ottla.produce("narrow", [record])
 
 
 def test_an_open_transaction_is_read_only_on_request(ottla):

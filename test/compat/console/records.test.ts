@@ -148,10 +148,12 @@ describe.skipIf(browser.kind === 'missing')(suiteTitle("the console's records", 
     await keysOf(page).nth(2).click();
     await expectTexts(panelOf(page).locator('dl')).toEqual([`${HOSTILE_SHOWN} ${HOSTILE_SHOWN}`]);
     await expectTexts(panelOf(page).locator('.badge')).toEqual(['open transaction']);
+    expect(await button(page, 'Edit and resend').isDisabled()).toBe(true);
     await screenshots(page, 'marks');
     await committed.commit();
     await expectTexts(valuesOf(page)).toEqual(listed(''));
     await expectTexts(panelOf(page).locator('.badge')).toEqual([]);
+    expect(await button(page, 'Edit and resend').isDisabled()).toBe(false);
 
     // The rows stay in place while a record is open.
     await kafka.reset();

@@ -93,7 +93,13 @@ function Details({ topic, partitionCount, record, formatted, ...shown }: Details
           {timeOf(record)} · {formatBytes(record.size)}
         </span>
         <Marks record={marked} />
-        <button type="button" class="end" disabled={record.truncated} onClick={() => setResending(true)}>
+        <button
+          type="button"
+          class="end"
+          disabled={record.truncated || marked.transaction !== undefined}
+          title={marked.transaction && `Resending a record of an ${marked.transaction} transaction would commit it.`}
+          onClick={() => setResending(true)}
+        >
           Edit and resend
         </button>
       </p>

@@ -2,6 +2,7 @@ package dev.ottla;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.ottla.junit.OttlaTest;
 import java.time.Duration;
@@ -77,6 +78,10 @@ class AdministrationTest {
       kafka.abortTransaction("stuck");
       assertEquals("later", kafka.awaitRecords("orders", 1).get(0).text());
       assertThrows(KafkaException.class, producer::commitTransaction);
+
+      NewRecord aborted = kafka.records("orders", new RecordQuery().readUncommitted()).get(0).toNewRecord();
+      OttlaException refusal = assertThrows(OttlaException.class, () -> kafka.produce("orders", aborted));
+      assertTrue(refusal.getMessage().contains("would commit it"), refusal.getMessage());
     }
   }
 }
