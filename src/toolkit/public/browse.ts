@@ -84,8 +84,8 @@ export interface RecordFilter {
 /** A page starts at the end of the topic, unless one of these fields is given. */
 export interface PageOptions extends RecordFilter {
   /**
-   * Defaults to `newest`. With `oldest`, the pages go forwards: from the start of the topic, from `offset`, or from each
-   * partition's first record at or after `timestamp`.
+   * Defaults to `newest`. With `oldest`, the pages go forwards: from the start of the topic, from `offset`, or from
+   * `timestamp`.
    */
   readonly order?: 'newest' | 'oldest' | undefined;
   /** The `cursor` of the previous page. It takes precedence over `offset` and `timestamp`. */

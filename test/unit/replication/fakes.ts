@@ -111,6 +111,7 @@ export const aloneReplica: Pick<
 };
 
 export class FakeLog implements ReplicaLog {
+  readonly emptiedOffset = 0;
   readonly topicPartition: { topic: string; partition: number };
   readonly topicId: Uuid;
   config: LogConfig;

@@ -76,7 +76,7 @@ export function recordScenarios(bootstrap: () => string): void {
     expect(await sorted(`consume unordered --until ${startMs + 3}`)).toEqual(['0', '1', '2']);
     expect(await sorted(`consume unordered -e --since ${startMs + 3}`)).toEqual(['3', '4', '5']);
     expect(await ok(`consume unordered --group unordered --until ${startMs + 3}`)).toBe('1\n');
-    expect(await ok(`consume unordered --group unordered -e --since ${startMs + 3}`)).toBe('4\n0\n5\n2\n3\n');
+    expect(await ok(`consume unordered --group unordered -e`)).toBe('4\n0\n5\n2\n3\n');
   });
 
   test('--max counts matches, and a search explains its failures', async () => {

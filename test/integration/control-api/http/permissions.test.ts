@@ -127,7 +127,7 @@ const REQUESTS: Record<string, () => Request | Promise<Request>> = {
   'POST /groups/{group}/configs': () => ({ body: { configs: { 'share.auto.offset.reset': 'earliest' } } }),
   'POST /topics/{topic}/partitions': () => ({ body: { count: 1 } }),
   'POST /topics/{topic}/trim': () => ({ body: { to: 'latest' } }),
-  'POST /topics/{topic}/copy': () => ({ body: { to: 'copies', dryRun: true } }),
+  'POST /topics/{topic}/copy': () => ({ body: { to: 'copies', filter: 'false' } }),
   'POST /transactions/abort': () => ({ body: { topic: 'orders', partition: 0, startOffset: 0 }, status: 404 }),
   'POST /acls': () => ({ body: { acls: [{ principal: 'bob', producer: true, topic: 'other' }] } }),
   'POST /acls/remove': () => ({ body: { acls: [{ principal: 'bob', producer: true, topic: 'other' }] } }),
@@ -217,7 +217,8 @@ describe('the documented permissions', () => {
     const post = (path, body) =>
       call(broker.bootstrapServers, `POST /api/v1${path}`, { body, headers: { authorization } });
     await grant(['Read on the topic', 'Write on the topic']);
-    expect((await post('/topics/orders/copy', { to: 'copies' })).status).toBe(403);
+    for (const dryRun of [false, true])
+      expect((await post('/topics/orders/copy', { to: 'copies', dryRun })).status).toBe(403);
     await grant(['Describe on the topic']);
     for (const filter of ['true', 'not valid'])
       expect((await post('/wait', { topic: 'orders', filter })).status).toBe(403);
