@@ -35,6 +35,8 @@ export function readBoundaries(fileSystem: FileSystem, directory: string): LogBo
 export function writeBoundaries(fileSystem: FileSystem, directory: string, boundaries: readonly LogBoundary[]): void {
   const path = `${directory}/${BOUNDARIES_FILE}`;
   const text = `${JSON.stringify({ format: 1, boundaries })}\n`;
-  const isCurrent = fileSystem.exists(path) ? fileSystem.readFile(path).toString() === text : boundaries.length === 0;
+  const isCurrent = fileSystem.exists(path)
+    ? readSmallFile(fileSystem, path, FILE_BYTES_MAX) === text
+    : boundaries.length === 0;
   if (!isCurrent) atomicWriteFile(fileSystem, path, text);
 }
