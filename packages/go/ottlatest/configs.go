@@ -2,7 +2,6 @@ package ottlatest
 
 import (
 	"context"
-	"encoding/json"
 	"fmt"
 	"reflect"
 	"strconv"
@@ -28,7 +27,7 @@ func (s Settings) MarshalJSON() ([]byte, error) {
 		}
 		texts[name] = &text
 	}
-	return json.Marshal(texts)
+	return exactJSON(texts)
 }
 
 func settingText(name string, value any) (string, error) {

@@ -68,7 +68,7 @@ func (r newRecordJSON) MarshalJSON() ([]byte, error) {
 	if timestamp := epochMs(r.Timestamp); timestamp != nil {
 		fields["timestamp"] = timestamp
 	}
-	return json.Marshal(fields)
+	return exactJSON(fields)
 }
 
 func isByteSlice(value reflect.Value) bool {
@@ -85,7 +85,7 @@ func bytesOf(content any) ([]byte, error) {
 	case isByteSlice(value):
 		return value.Bytes(), nil
 	}
-	return json.Marshal(content)
+	return exactJSON(content)
 }
 
 // RecordPosition says where a record is stored.

@@ -196,7 +196,7 @@ func contextError(ctx context.Context, subject string) *Error {
 
 // encodeJSON reports the error of a MarshalJSON method without the wrappers that name this package's internals.
 func encodeJSON(code Code, value any) ([]byte, error) {
-	encoded, err := json.Marshal(value)
+	encoded, err := exactJSON(value)
 	if err == nil {
 		return encoded, nil
 	}

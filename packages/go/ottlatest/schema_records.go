@@ -3,6 +3,7 @@ package ottlatest
 import (
 	"bytes"
 	"encoding/json"
+	"reflect"
 )
 
 // ProduceOptions says how to write records. A key or a value that a schema encodes is converted by [json.Marshal] first,
@@ -77,16 +78,17 @@ func (b Bytes) MarshalJSON() ([]byte, error) {
 
 // DecodeKey is like [Record.DecodeValue], for the key.
 func (r Record) DecodeKey(target any) error {
-	return r.decode("key", r.Key, r.DecodedKey, r.KeyError, target)
+	return r.decode("key", r.Key, r.DecodedKey, r.KeySchema, r.KeyError, target)
 }
 
 // DecodeValue stores DecodedValue in the target, as [json.Unmarshal] does, except that a number in an interface value is
-// a [json.Number], which keeps its digits. A tombstone counts as null. It fails if the value was not decoded.
+// a [json.Number], which keeps its digits, and that a []byte gets Avro's bytes. A tombstone counts as null. It fails if the
+// value was not decoded.
 func (r Record) DecodeValue(target any) error {
-	return r.decode("value", r.Value, r.DecodedValue, r.ValueError, target)
+	return r.decode("value", r.Value, r.DecodedValue, r.ValueSchema, r.ValueError, target)
 }
 
-func (r Record) decode(field string, stored []byte, decoded json.RawMessage, reason string, target any) error {
+func (r Record) decode(field string, stored []byte, decoded json.RawMessage, schema *RecordSchema, reason string, target any) error {
 	const format = "Cannot decode the %s at offset %d in partition %d of topic %q: %v"
 	if stored == nil {
 		decoded = json.RawMessage("null")
@@ -96,6 +98,12 @@ func (r Record) decode(field string, stored []byte, decoded json.RawMessage, rea
 			reason = "it names no schema, or was read without RecordsOptions.Decode."
 		}
 		return newError(CodeInvalidArgument, nil, format, field, r.Offset, r.Partition, r.Topic, reason)
+	}
+	if schema != nil && schema.Type == Avro {
+		var err error
+		if decoded, err = withBase64(decoded, reflect.TypeOf(target)); err != nil {
+			return newError(CodeInvalidArgument, err, format, field, r.Offset, r.Partition, r.Topic, err)
+		}
 	}
 	decoder := json.NewDecoder(bytes.NewReader(decoded))
 	decoder.UseNumber()

@@ -22,6 +22,16 @@ func jsonOf(content any) (json.RawMessage, error) {
 	return withTags(text, reflect.ValueOf(content))
 }
 
+// exactJSON is like [json.Marshal], but refuses a string in which that would replace bytes.
+func exactJSON(content any) ([]byte, error) {
+	text, err := json.Marshal(content)
+	// json.Marshal writes this escape for each byte that is not UTF-8.
+	if err == nil && bytes.Contains(text, []byte(`\ufffd`)) {
+		_, err = withTags(text, reflect.ValueOf(content))
+	}
+	return text, err
+}
+
 // withTags takes the text that [json.Marshal] wrote for a value, and marks the parts whose type that text has lost.
 // Otherwise Avro would store the base64 characters of a []byte.
 func withTags(text json.RawMessage, value reflect.Value) (json.RawMessage, error) {

@@ -6,6 +6,7 @@ import json
 import math
 from collections.abc import Iterable, Mapping
 from datetime import datetime, timedelta
+from numbers import Integral
 from types import NoneType, UnionType
 from typing import Any, Union, get_args, get_origin
 
@@ -63,16 +64,31 @@ def exact_settings(settings: Mapping[str, object] | None) -> Mapping[str, object
     if not isinstance(settings, Mapping):
         return settings
     return {
-        name: str(value) if isinstance(value, int) and abs(value) >= _EXACT_INTEGER_MAX else value
+        name: str(int(value)) if isinstance(value, int) and abs(value) >= _EXACT_INTEGER_MAX else value
         for name, value in settings.items()
     }
 
 
-def to_json(value: object, subject: str = "An argument", *, ascii_only: bool = True) -> str:
+def to_json(value: object, subject: str = "An argument") -> str:
     try:
-        return json.dumps(value, separators=(",", ":"), allow_nan=False, ensure_ascii=ascii_only)
+        text = json.dumps(value, separators=(",", ":"), allow_nan=False, ensure_ascii=False, default=_integer)
+        # This refuses a lone surrogate, which the broker would replace.
+        text.encode()
     except (TypeError, ValueError) as error:
         raise invalid_argument(f"{subject} cannot be written as JSON: {error}.") from error
+    return text
+
+
+def plain(value: object) -> Any:
+    """Converts subclasses to the built-in types, because str() of an Enum's member is its name, and not its value."""
+    return json.loads(to_json(value))
+
+
+def _integer(value: object) -> int:
+    """NumPy's integers are not instances of int."""
+    if isinstance(value, Integral):
+        return int(value)
+    raise TypeError(f"Object of type {type(value).__name__} is not JSON serializable")
 
 
 def decode(kind: Any, value: Any) -> Any:

@@ -13,7 +13,7 @@ from typing import Any, TypeVar, cast
 from urllib.parse import quote, urlencode, urlsplit
 
 from ._connection import new_connection
-from ._conversions import camel_case, decode, to_json, without_none
+from ._conversions import camel_case, decode, plain, to_json, without_none
 from ._errors import OttlaError, with_log
 from ._event_loop import close_on_cancel
 from ._process import BrokerProcess
@@ -58,7 +58,7 @@ class ControlPort:
             body = to_json({name: None if value is NULL else value for name, value in given.items()}).encode()
             given = {}
         if given:
-            path += "?" + urlencode(given, doseq=True, quote_via=quote, errors="replace")
+            path += "?" + urlencode(plain(given), doseq=True, quote_via=quote)
         return cast(Result, decode(result, self.request(method, path, body, wait)))
 
     def request(self, method: str, path: str, body: bytes | None = None, wait: float = 0) -> Any:
@@ -97,7 +97,8 @@ class ControlPort:
 
 
 def _segment(name: str, value: object) -> str:
-    if not isinstance(value, str | int):
+    if not isinstance(value, str | int) or isinstance(value, bool):
         raise OttlaError("OTTLA_INVALID_ARGUMENT", f"The {name} must be a name or an ID, not {value!r}.")
+    text = str(plain(value))
     # A URL cannot have these as segments, but they are valid group IDs.
-    return f"[{value}]" if value in ("", ".", "..") else quote(str(value), safe="", errors="replace")
+    return f"[{text}]" if text in ("", ".", "..") else quote(text, safe="")

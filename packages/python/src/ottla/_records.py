@@ -166,7 +166,7 @@ def _content(subject: str, name: str, content: object) -> dict[str, str | None]:
     if content is None or isinstance(content, str):
         return {name: content}
     # As a string, the document reaches the log unchanged, with all digits of its numbers.
-    return {name: to_json(content, subject, ascii_only=False)}
+    return {name: to_json(content, subject)}
 
 
 def _bytes(encoded: str | None) -> bytes | None:

@@ -2,6 +2,7 @@
 import * as v from 'valibot';
 import { errorMessage } from '../../../base/error-text.ts';
 import { LONG_MAX, type Long, toLong } from '../../../base/long.ts';
+import { quoted } from '../../../base/phrases.ts';
 import { TestkitError } from '../../public/errors.ts';
 import type { NewRecord, RecordData } from '../../public/records.ts';
 import type { ProduceOptions } from '../../public/schemas.ts';
@@ -18,6 +19,7 @@ export interface EncodedRecord extends NewRecord {
 
 /** The limit on the records of one call, and of one topic's seed. */
 export const RECORDS_MAX = 100_000;
+const LONE_SURROGATE = /\p{Surrogate}/u;
 export const PARTITION_MAX = 2 ** 31 - 1;
 export const NO_HEADERS: RecordData['rawHeaders'] = [];
 
@@ -114,25 +116,45 @@ function bytesOf(
   field: string,
 ): Buffer | null {
   if (content === null || content === undefined) return null;
-  if (typeof content === 'string') return Buffer.from(content);
   if (Buffer.isBuffer(content)) return content;
   if (ArrayBuffer.isView(content)) return Buffer.from(content.buffer, content.byteOffset, content.byteLength);
   if (typeTag(content) === 'ArrayBuffer') return Buffer.from(content as ArrayBuffer);
   try {
-    return Buffer.from(jsonOf(content));
+    if (typeof content !== 'string') return Buffer.from(jsonOf(content));
+    if (!LONE_SURROGATE.test(content)) return Buffer.from(content);
+    throw new TypeError('it has a lone surrogate, which has no UTF-8 form.');
   } catch (cause) {
     const prefix = place.subject === undefined ? '' : `${place.subject}: `;
-    const message = `${prefix}records[${place.index}].${field} cannot be written as JSON: ${errorMessage(cause)}`;
+    const form = typeof content === 'string' ? 'text' : 'JSON';
+    const message = `${prefix}records[${place.index}].${field} cannot be written as ${form}: ${errorMessage(cause)}`;
     throw new TestkitError('OTTLA_INVALID_ARGUMENT', message, { cause });
   }
 }
 
 function jsonOf(content: unknown): string {
-  // JSON.stringify would silently write these as {} or as nothing.
+  // JSON.stringify would silently write these as nothing.
   const type = typeTag(content);
-  if (/^(Map|Set|Promise|Symbol|\w*Function)$/.test(type) && !('toJSON' in Object(content))) {
-    throw new TypeError(`it is a ${type}.`);
-  }
+  if (/^(Symbol|\w*Function)$/.test(type) && !('toJSON' in Object(content))) throw new TypeError(`it is a ${type}.`);
+  const text = stringified(content);
+  // A replacer is slow, so it runs only if the text has what a lost value would leave.
+  if (/\{\}|null/.test(text)) JSON.stringify(content, refuseLoss);
+  return text;
+}
+
+/** A replacer that throws for what JSON.stringify writes as {} or null although it has content. */
+function refuseLoss(this: Record<string, unknown>, name: string, item: unknown): unknown {
+  const subject = name === '' ? 'it' : `its member ${quoted(name)}`;
+  if (typeof item === 'number' && !Number.isFinite(item)) throw new TypeError(`${subject} is ${item}.`);
+  if (item === null && typeTag(this[name]) === 'Date') throw new TypeError(`${subject} is an invalid Date.`);
+  const type = typeTag(item);
+  if (/^(Map|Set|Promise|RegExp|Blob|File|DataView|Generator|\w+ Iterator)$/.test(type))
+    throw new TypeError(`${subject} is a ${type}.`);
+  if (/^(Error|ArrayBuffer)$/.test(type) && Object.keys(item as object).length === 0)
+    throw new TypeError(`${subject} is an ${type}.`);
+  return typeof item === 'bigint' ? null : item;
+}
+
+function stringified(content: unknown): string {
   try {
     return JSON.stringify(content);
   } catch {

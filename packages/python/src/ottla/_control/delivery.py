@@ -5,7 +5,7 @@ from typing import Literal, TypedDict
 from uuid import UUID
 
 from .. import models
-from .._conversions import names
+from .._conversions import names, to_json
 from .._errors import invalid_argument
 from .base import BaseApi
 
@@ -62,4 +62,4 @@ def _exact_ids(ids: Iterable[object]) -> list[object]:
     """The broker compares IDs as text, and would round a 64-bit number."""
     if isinstance(ids, str | bytes):
         raise invalid_argument("ids must be a list of IDs, not a single string.")
-    return [str(each) if isinstance(each, int | UUID) else each for each in ids]
+    return [str(each) if isinstance(each, UUID) else to_json(each) if isinstance(each, int) else each for each in ids]

@@ -2,36 +2,44 @@ package dev.ottla;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import java.nio.ByteBuffer;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** A record to write, such as {@code NewRecord.of("a", "12").header("source", "test")}. Text is stored as UTF-8. */
 public final class NewRecord extends Fields {
-  /** A key or a value. {@code json} is the text that a schema encodes. If it is null, {@code obstacle} is the cause. */
+  /**
+   * A key or a value. {@code json} is the text that a schema encodes. If it is null, {@code obstacle} is the cause. Content
+   * that has an obstacle and no bytes cannot be written at all.
+   */
   private record Content(byte[] bytes, String json, String obstacle) {
     static Content ofText(String text) {
       return new Content(utf8(text), text, null);
     }
 
     static Content ofBytes(byte[] bytes, String json) {
-      return new Content(bytes == null ? null : bytes.clone(), json, "the raw bytes");
+      return bytes == null ? ofText(null) : new Content(bytes.clone(), json, "the raw bytes");
     }
 
     static Content ofValue(Object value) {
-      String json = JsonWriter.write(value);
-      if (value == null || value instanceof byte[]) {
-        return ofBytes((byte[]) value, json);
+      if (value instanceof Optional<?> optional) {
+        return ofValue(optional.orElse(null));
+      } else if (value instanceof ByteBuffer buffer) {
+        return ofValue(SchemaValues.bytesOf(buffer));
+      } else if (value == null || value instanceof byte[]) {
+        return ofBytes((byte[]) value, JsonWriter.write(value));
       }
-      byte[] bytes = utf8(value instanceof String text ? text : json);
       try {
+        byte[] bytes = utf8(value instanceof CharSequence ? value.toString() : JsonWriter.write(SchemaValues.plain(value)));
         return new Content(bytes, JsonWriter.write(SchemaValues.tagged(value)), null);
       } catch (IllegalArgumentException e) {
-        return new Content(bytes, null, e.getMessage() + " as part");
+        return new Content(null, null, e.getMessage());
       }
     }
   }
@@ -62,7 +70,8 @@ public final class NewRecord extends Fields {
 
   /**
    * Returns a record for a schema to encode, from maps, lists, strings, numbers, booleans, byte arrays and nulls. Without
-   * a schema, a string or a byte array is written as it is, and anything else as JSON.
+   * a schema, a string or a byte array is written as it is, and anything else as JSON. Writing an object whose text only
+   * describes it, such as a record or a data class, fails.
    */
   public static NewRecord ofValues(@Nullable Object key, @Nullable Object value) {
     return new NewRecord(Content.ofValue(key), Content.ofValue(value));
@@ -124,7 +133,10 @@ public final class NewRecord extends Fields {
   }
 
   private static void putContent(Map<String, Object> json, String name, Content content, boolean hasSchema) {
-    if (!hasSchema || content.bytes() == null) {
+    if (content.bytes() == null && content.obstacle() != null) {
+      throw new OttlaException("OTTLA_INVALID_ARGUMENT", "Cannot write " + content.obstacle() + " as part of a " + name
+          + ". Use maps, lists and plain values, or serialize it yourself and use NewRecord.of.");
+    } else if (!hasSchema || content.bytes() == null) {
       put(json, name, content.bytes());
     } else if (content.json() == null) {
       throw new OttlaException("OTTLA_INVALID_ARGUMENT", "A schema cannot encode " + content.obstacle() + " of a " + name
@@ -148,6 +160,9 @@ public final class NewRecord extends Fields {
   }
 
   private static byte[] utf8(String text) {
+    if (text != null && !UTF_8.newEncoder().canEncode(text)) {
+      throw new OttlaException("OTTLA_INVALID_ARGUMENT", "Text with a lone surrogate has no UTF-8 form. Write bytes instead.");
+    }
     return text == null ? null : text.getBytes(UTF_8);
   }
 }

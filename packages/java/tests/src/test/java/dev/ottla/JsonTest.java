@@ -1,14 +1,18 @@
 package dev.ottla;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import java.math.BigDecimal;
 import java.nio.ByteBuffer;
+import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Arrays;
+import java.util.Base64;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -32,6 +36,40 @@ class JsonTest {
       NewRecord refused = NewRecord.ofValues(null, value);
       assertThrows(OttlaException.class, () -> refused.toJson(options));
     }
+  }
+
+  @Test
+  void writesValuesWithoutASchemaUnchanged() {
+    List<Object> values = List.of(new byte[] {-1}, ByteBuffer.allocate(1), new int[] {1}, Optional.of("a"), Instant.EPOCH);
+    assertEquals("[\"/w==\",\"AA==\",[1],\"a\",0]", stored(values));
+    assertEquals("a", stored(ByteBuffer.wrap(new byte[] {'a'})));
+    assertEquals("a", stored(new StringBuilder("a")));
+    assertEquals("[\"PT1S\"]", stored(List.of(described("PT1S"))));
+  }
+
+  @Test
+  void refusesValuesThatWouldBeStoredAsTheirDescription() {
+    record Order(int total) {}
+    Object dataClass = described("Order(total=1)");
+    for (Object value : List.of(new Object(), new Order(1), dataClass, described("{}"), Path.of("a"), Map.of(1, 1, "1", 2))) {
+      NewRecord refused = NewRecord.ofValues(null, List.of(value));
+      assertThrows(OttlaException.class, refused::toJson);
+      assertThrows(OttlaException.class, () -> refused.toJson(Map.of("valueSchema", "orders")));
+    }
+    assertThrows(OttlaException.class, () -> NewRecord.of("\ud800"));
+  }
+
+  private static String stored(Object value) {
+    return new String(Base64.getDecoder().decode((String) NewRecord.ofValues(null, value).toJson().get("valueBase64")), UTF_8);
+  }
+
+  private static Object described(String text) {
+    return new Object() {
+      @Override
+      public String toString() {
+        return text;
+      }
+    };
   }
 
   @Test
