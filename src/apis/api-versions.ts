@@ -10,6 +10,7 @@
  * connection is then closed. For an unsupported request version, the dispatcher sends UNSUPPORTED_VERSION in a version 0
  * response.
  */
+import { isOwnClient, REGISTRY_FEATURE } from '../base/client-traits.ts';
 import { errorCode } from '../wire/errors.ts';
 import { apiVersionsRequest, apiVersionsResponse } from '../wire/schema/api-versions.ts';
 import type { InputOf } from '../wire/schema.ts';
@@ -34,6 +35,8 @@ export interface ApiVersionsServices {
   /** Returns every API in the table, in ascending order of key. */
   readonly apis: () => readonly AdvertisedApi[];
   readonly features: () => FeatureView;
+  /** Whether the broker's own schema registry is on, and its topic exists. */
+  readonly hasSchemas?: (() => boolean) | undefined;
   /** Omitted for a controller listener, where Apache Kafka does not compare the ids either. */
   readonly broker?: { readonly clusterId: string; readonly brokerId: number };
 }
@@ -72,6 +75,8 @@ export function apiVersionsHandler(
 
       const features = services.features();
       const supported = [...features.supported].filter(([, levels]) => context.apiVersion >= 4 || levels.min > 0);
+      if (isOwnClient(request.clientSoftwareName) && services.hasSchemas?.() === true)
+        supported.push([REGISTRY_FEATURE, { min: 1, max: 1 }]);
       const finalized = [...features.finalized].filter(([, level]) => level > 0);
       return {
         apiKeys: services.apis().map(versionsOf),

@@ -173,7 +173,7 @@ export { configsView } from './shared/configs-view.ts';
 /** The services that a handler factory requires. */
 type ServicesOf<Factory extends (services: never) => unknown> = Parameters<Factory>[0];
 
-export type ApiServices = Pick<ApiVersionsServices, 'features'> & {
+export type ApiServices = Pick<ApiVersionsServices, 'features' | 'hasSchemas'> & {
   readonly forwarding: Forwarding;
   readonly topicVisibility: TopicVisibility;
   /** Like `metadata`, but without changes whose partitions this broker is still opening. */
@@ -251,6 +251,7 @@ export function createApiTable(services: ApiServices): ApiTable {
       apiVersionsHandler({
         apis: (): readonly Api[] => [...table.values()],
         features: services.features,
+        hasSchemas: services.hasSchemas,
         broker: services.metadata,
       }),
     ),

@@ -22,6 +22,9 @@ export interface ClientRequest {
   readonly connection: { readonly clientSoftwareName: string };
 }
 
+/** ApiVersions lists this feature only to Ottla's own clients, so that a command sends no HTTP to Apache Kafka. */
+export const REGISTRY_FEATURE = 'ottla.schema.registry';
+
 /** Whether the client is one of Ottla's brokers or commands. */
 export function isOwnClient(softwareName: string | null): boolean {
   return softwareName === OWN_SOFTWARE_NAME;

@@ -290,7 +290,7 @@ export class LocalCluster implements BrokerControl {
     const { dataDir, logger } = this.#options;
     const startup = this.#startup;
     if (needsRegistry(startup))
-      Object.assign(startup, await applySchemasIn(this.links, startup, logger.child('cluster')));
+      Object.assign(startup, await applySchemasIn(this.links, startup, { logger: logger.child('cluster'), dataDir }));
     const { seeds = [] } = startup;
     const seeding = { seeds, journal: dataDir === null ? null : new SeedJournal(new NodeFileSystem(), dataDir) };
     if (hasSeedingWork(seeding)) await loadSeedsIn(this.links, { ...seeding, logger: logger.child('cluster') });

@@ -21,7 +21,7 @@ export function seedSources(seeds: readonly SeedArgument[]): Map<string, RecordS
   let remainingBytes = SEED_BYTES_MAX;
   let headerCount = 0;
   const sourceOf = (topic: string): RecordSource =>
-    new RecordSource((encoding) => {
+    new RecordSource(() => {
       let recordCount = 0;
       const parsed = seeds
         .filter((seed) => seed.topic === topic)
@@ -35,7 +35,7 @@ export function seedSources(seeds: readonly SeedArgument[]): Map<string, RecordS
             if (headerCount > HEADERS_MAX.array)
               throw excess(path, `the seeds are limited to ${HEADERS_MAX.array} headers in total.`);
           };
-          return parseSeedFile(path, bytes, count, encoding);
+          return parseSeedFile(path, bytes, count);
         });
       return { records: parsed.flatMap(({ records }) => records), files: parsed.map(({ file }) => file) };
     });

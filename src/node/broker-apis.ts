@@ -183,6 +183,7 @@ export function newBrokerApis(options: BrokerApisOptions, parts: ServingParts): 
       finalized: image().features,
       finalizedEpoch: image().highestOffset,
     }),
+    hasSchemas: () => !config.registry.isOff && image().topicsByName.has(config.registry.topic),
     forwarding: parts.forwarding,
     topicVisibility: changes,
     authorizer: options.authorizer,
@@ -334,6 +335,7 @@ export function newBrokerApis(options: BrokerApisOptions, parts: ServingParts): 
       : emulatedDispatch(release, listening, {
           events,
           features: services.features,
+          hasSchemas: services.hasSchemas,
           broker: metadata,
           partitions: parts.partitions,
           topicSettings: parts.topicSettings,

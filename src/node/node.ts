@@ -313,10 +313,11 @@ export class Node {
   async #loadSeeds(broker: BrokerParts): Promise<void> {
     const { config, logger } = this.#context;
     const storage = this.#storage;
-    const journal = this.ephemeral ? null : new SeedJournal(storage.fileSystem, storage.resolve(config.metadataLogDir));
+    const dataDir = this.ephemeral ? null : storage.resolve(config.metadataLogDir);
+    const journal = dataDir === null ? null : new SeedJournal(storage.fileSystem, dataDir);
     let content: StartupContent = this.#options;
     if (needsRegistry(content)) {
-      content = await applySchemasIn(broker.testkit.cluster, content, logger.child('node'));
+      content = await applySchemasIn(broker.testkit.cluster, content, { logger: logger.child('node'), dataDir });
       Object.assign(this.#options.startup ?? {}, content);
     }
     const seeding = { seeds: content.seeds ?? [], journal };

@@ -1,17 +1,19 @@
 package ottlatest
 
 import (
+	"bytes"
 	"context"
 	"encoding/json"
 	"fmt"
 	"reflect"
 	"time"
+	"unicode/utf8"
 )
 
 // NewRecord is a record to produce.
 type NewRecord struct {
-	// Key and Value are written as they are if they are strings or byte slices, and as JSON otherwise. Nil is Kafka's
-	// null, so a nil Value is a tombstone.
+	// Key and Value are written as they are if they are strings or byte slices, and otherwise as JSON, which the topic's
+	// mapping or subject encodes. Nil is Kafka's null, so a nil Value is a tombstone.
 	Key, Value any
 	Headers    []Header
 	// Partition defaults to the one that the partitioner chooses for the key, and to 0 without a key.
@@ -20,6 +22,14 @@ type NewRecord struct {
 	Timestamp time.Time
 	// transaction marks the copy of a record that was never committed, which the broker refuses.
 	transaction string
+	// readKey and readValue are those of the record that this one copies.
+	readKey, readValue readContent
+}
+
+type readContent struct {
+	stored  []byte
+	decoded json.RawMessage
+	schema  *RecordSchema
 }
 
 // Header is a record header. A nil Value is Kafka's null.
@@ -31,7 +41,7 @@ type Header struct {
 // MarshalJSON writes the form that the HTTP API and seed files use.
 func (r NewRecord) MarshalJSON() ([]byte, error) { return newRecordJSON{NewRecord: r}.MarshalJSON() }
 
-// newRecordJSON writes a key or a value as JSON if a schema encodes it, and otherwise as bytes.
+// newRecordJSON knows which fields the call names a schema for.
 type newRecordJSON struct {
 	NewRecord
 	hasKeySchema, hasValueSchema bool
@@ -39,21 +49,27 @@ type newRecordJSON struct {
 
 func (r newRecordJSON) MarshalJSON() ([]byte, error) {
 	fields := map[string]any{}
-	set := func(name string, content any, hasSchema bool) (err error) {
+	set := func(name string, content any, read readContent, hasSchema bool) (err error) {
+		if read.schema != nil && read.schema.Message != "" {
+			fields[name+"Schema"] = map[string]string{"message": read.schema.Message}
+		}
+		if stored, _ := content.([]byte); hasSchema && stored != nil && read.decoded != nil && bytes.Equal(stored, read.stored) {
+			content = read.decoded
+		}
 		if hasSchema {
 			fields[name], err = jsonOf(content)
 		} else {
-			fields[name+"Base64"], err = bytesOf(content)
+			err = setContent(fields, name, content)
 		}
 		if err != nil {
 			return fmt.Errorf("cannot write the %s of a record as JSON: %w", name, err)
 		}
 		return nil
 	}
-	if err := set("key", r.Key, r.hasKeySchema); err != nil {
+	if err := set("key", r.Key, r.readKey, r.hasKeySchema); err != nil {
 		return nil, err
 	}
-	if err := set("value", r.Value, r.hasValueSchema); err != nil {
+	if err := set("value", r.Value, r.readValue, r.hasValueSchema); err != nil {
 		return nil, err
 	}
 	if len(r.Headers) > 0 {
@@ -69,6 +85,27 @@ func (r newRecordJSON) MarshalJSON() ([]byte, error) {
 		fields["timestamp"] = timestamp
 	}
 	return exactJSON(fields)
+}
+
+// setContent gives structured data a form with and without a schema, because only the broker knows the topic's.
+func setContent(fields map[string]any, name string, content any) error {
+	plain, err := bytesOf(content)
+	if err != nil {
+		return err
+	}
+	value := reflect.ValueOf(content)
+	_, isRaw := content.(json.RawMessage)
+	if value.Kind() == reflect.String && utf8.Valid(plain) {
+		fields[name] = string(plain)
+		return nil
+	}
+	fields[name+"Base64"] = plain
+	if plain == nil || value.Kind() == reflect.String || isByteSlice(value) && !(isRaw && json.Valid(plain)) {
+		return nil
+	}
+	tagged, err := withTags(bytes.TrimSpace(plain), value)
+	fields[map[string]string{"key": "decodedKey", "value": "decodedValue"}[name]] = tagged
+	return err
 }
 
 func isByteSlice(value reflect.Value) bool {
@@ -117,7 +154,7 @@ type Record struct {
 	// Transaction is "aborted" or "open" if the record's transaction has not committed, and empty otherwise.
 	Transaction string
 
-	// The remaining fields need the Decode option, and are empty for a key or a value that names no schema.
+	// The remaining fields are empty for a key or a value that has no schema.
 
 	// DecodedKey and DecodedValue are JSON in which every number has its exact digits. See [Record.DecodeValue].
 	DecodedKey, DecodedValue json.RawMessage
@@ -147,8 +184,12 @@ type recordJSON struct {
 // Text returns the value as a string.
 func (r Record) Text() string { return string(r.Value) }
 
-// JSON decodes the value into the target, as [json.Unmarshal] does. A tombstone counts as null.
+// JSON stores the value in the target, as [json.Unmarshal] does, after decoding it if it has a schema. A tombstone counts
+// as null.
 func (r Record) JSON(target any) error {
+	if r.DecodedValue != nil || r.ValueError != "" {
+		return r.decode("value", r.Value, r.DecodedValue, r.ValueSchema, r.ValueError, target, false)
+	}
 	value := r.Value
 	if value == nil {
 		value = []byte("null")
@@ -172,7 +213,10 @@ func (r Record) Header(name string) string {
 
 // Copy returns a record to produce with the same key, value, headers and timestamp. Its key chooses its partition.
 func (r Record) Copy() NewRecord {
-	return NewRecord{Key: r.Key, Value: r.Value, Headers: r.Headers, Timestamp: r.Timestamp, transaction: r.Transaction}
+	return NewRecord{
+		Key: r.Key, Value: r.Value, Headers: r.Headers, Timestamp: r.Timestamp, transaction: r.Transaction,
+		readKey: readContent{r.Key, r.DecodedKey, r.KeySchema}, readValue: readContent{r.Value, r.DecodedValue, r.ValueSchema},
+	}
 }
 
 // String makes a record readable in the message of a failed test.
@@ -198,11 +242,11 @@ type RecordsOptions struct {
 	Max int
 	// Uncommitted includes the records of open and aborted transactions.
 	Uncommitted bool
-	// Decode decodes the keys and values that name a registered schema.
+	// Decode fails the call if the decoded records exceed the limit of a result. Otherwise decoding ends there.
 	Decode bool
 	// Filter is an expression that a record must match, such as value.total > 10. AtLeast and Max count the matches.
 	Filter string
-	// NoSchemaID decodes records that have no schema ID with KeySchema and ValueSchema. It implies Decode.
+	// NoSchemaID decodes records that have no schema ID with KeySchema and ValueSchema.
 	NoSchemaID bool
 	// KeySchema and ValueSchema are subjects, or the digits of IDs.
 	KeySchema, ValueSchema string
@@ -244,7 +288,7 @@ func (b *Broker) Records(ctx context.Context, topic string, options RecordsOptio
 	parameters["keySchema"], parameters["keyMessage"] = options.KeySchema, options.KeyMessage
 	parameters["valueSchema"], parameters["valueMessage"] = options.ValueSchema, options.ValueMessage
 	if options.NoSchemaID {
-		parameters["schemaIdIn"], parameters["decode"] = "none", true
+		parameters["schemaIdIn"] = "none"
 	}
 	if options.Uncommitted {
 		parameters["isolation"] = "read_uncommitted"

@@ -9,7 +9,7 @@ import (
 // ProduceOptions says how to write records. A key or a value that a schema encodes is converted by [json.Marshal] first,
 // so a string is a string value, and a [json.RawMessage] is JSON text. Nil stays Kafka's null.
 type ProduceOptions struct {
-	// KeySchema and ValueSchema name subjects, whose latest versions are used.
+	// KeySchema and ValueSchema name subjects, whose latest versions are used in place of the topic's own.
 	KeySchema, ValueSchema string
 	// KeySchemaID and ValueSchemaID name schemas by their IDs, and take precedence over the subjects.
 	KeySchemaID, ValueSchemaID int
@@ -78,24 +78,24 @@ func (b Bytes) MarshalJSON() ([]byte, error) {
 
 // DecodeKey is like [Record.DecodeValue], for the key.
 func (r Record) DecodeKey(target any) error {
-	return r.decode("key", r.Key, r.DecodedKey, r.KeySchema, r.KeyError, target)
+	return r.decode("key", r.Key, r.DecodedKey, r.KeySchema, r.KeyError, target, true)
 }
 
 // DecodeValue stores DecodedValue in the target, as [json.Unmarshal] does, except that a number in an interface value is
 // a [json.Number], which keeps its digits, and that a []byte gets Avro's bytes. A tombstone counts as null. It fails if the
 // value was not decoded.
 func (r Record) DecodeValue(target any) error {
-	return r.decode("value", r.Value, r.DecodedValue, r.ValueSchema, r.ValueError, target)
+	return r.decode("value", r.Value, r.DecodedValue, r.ValueSchema, r.ValueError, target, true)
 }
 
-func (r Record) decode(field string, stored []byte, decoded json.RawMessage, schema *RecordSchema, reason string, target any) error {
+func (r Record) decode(field string, stored []byte, decoded json.RawMessage, schema *RecordSchema, reason string, target any, usesNumber bool) error {
 	const format = "Cannot decode the %s at offset %d in partition %d of topic %q: %v"
 	if stored == nil {
 		decoded = json.RawMessage("null")
 	}
 	if decoded == nil {
 		if reason == "" {
-			reason = "it names no schema, or was read without RecordsOptions.Decode."
+			reason = "it has no schema."
 		}
 		return newError(CodeInvalidArgument, nil, format, field, r.Offset, r.Partition, r.Topic, reason)
 	}
@@ -106,7 +106,9 @@ func (r Record) decode(field string, stored []byte, decoded json.RawMessage, sch
 		}
 	}
 	decoder := json.NewDecoder(bytes.NewReader(decoded))
-	decoder.UseNumber()
+	if usesNumber {
+		decoder.UseNumber()
+	}
 	if err := decoder.Decode(target); err != nil {
 		return newError(CodeInvalidArgument, err, format, field, r.Offset, r.Partition, r.Topic, err)
 	}

@@ -35,6 +35,27 @@ func TestASubjectEvolves(t *testing.T) {
 	failsWith(t, errorOf(kafka.Broker().Schema(ctx, subject, SchemaOptions{})), CodeNotFound)
 }
 
+func TestTheSubjectOfATopicNeedsNoOption(t *testing.T) {
+	kafka := Start(t)
+	const events = `syntax = "proto3"; message First { bytes tag = 1; } message Second { bytes tag = 1; }`
+	kafka.RegisterSchema("events-value", NewSchema{Type: Protobuf, Schema: events})
+	kafka.RegisterSchema("events-key", NewSchema{Schema: `"string"`})
+	type event struct {
+		Tag []byte `json:"tag"`
+	}
+	kafka.Produce("events", NewRecord{Key: "a", Value: event{[]byte{0xff}}}, NewRecord{Value: "poison"})
+	kafka.ProduceWith("events", ProduceOptions{ValueMessage: "Second"}, NewRecord{Value: event{}})
+	edited := kafka.Records("events")[2].Copy()
+	edited.Value = event{[]byte{1}}
+	kafka.Produce("events", edited)
+
+	records := kafka.Records("events")
+	var read event
+	equal(t, records[0].JSON(&read), nil)
+	equal(t, read, event{[]byte{0xff}})
+	equal(t, []string{string(records[0].DecodedKey), records[1].Text(), records[3].ValueSchema.Message}, []string{`"a"`, "poison", "Second"})
+}
+
 func TestEncodedRecordsAreExact(t *testing.T) {
 	kafka := Start(t)
 	id := kafka.RegisterSchema("sales-value", NewSchema{Schema: orderSchema}).ID
@@ -56,7 +77,7 @@ func TestEncodedRecordsAreExact(t *testing.T) {
 	kafka.ProduceWith("copies", ProduceOptions{ValueSchema: "sales-value"}, NewRecord{Key: "a", Value: records[0].DecodedValue})
 	copied := kafka.Records("copies")[0]
 	equal(t, [][]byte{copied.Key, copied.Value}, [][]byte{[]byte("a"), records[0].Value})
-	failsWith(t, copied.DecodeValue(&decoded), CodeInvalidArgument, "RecordsOptions.Decode")
+	failsWith(t, copied.DecodeKey(&key), CodeInvalidArgument, "it has no schema")
 
 	found := must(kafka.Broker().BrowseRecords(ctx, "sales", PageOptions{Search: "67890.10", Decode: true})).Records
 	equal(t, found[0].Value.DecodedJSON, string(records[0].DecodedValue))

@@ -20,6 +20,21 @@ PROTO = 'syntax = "proto3"; package shop; message First {} message Second { int6
 pytestmark = pytest.mark.ottla(schema_registry=True, reset_schemas=True)
 
 
+def test_the_subject_of_a_topic_needs_no_option(ottla):
+    ottla.register_schema("events-value", PROTO, type="PROTOBUF")
+    ottla.register_schema("events-key", '"string"')
+    ottla.produce("events", [{"key": "a", "value": {"id": 1, "tag": b"\xff"}}], value_message="Second")
+    [read] = ottla.records("events")
+    ottla.produce("events", [dataclasses.replace(read, value={"id": 2}), {"value": "poison"}])
+    ottla.produce("events", [read], value_schema="events-value")
+    with fails("OTTLA_INVALID_ARGUMENT", "rounded"):
+        ottla.produce("events", [{"value": {"id": 2.0**60}}], value_message="Second")
+
+    first, edited, poison, copied = ottla.records("events")
+    assert (first.decoded_key, first.json()) == ("a", {"id": "1", "tag": "/w=="})
+    assert (edited.json()["id"], poison.text(), copied.value) == ("2", "poison", first.value)
+
+
 def test_a_subject_evolves(ottla):
     first = ottla.register_schema("shop/orders", ORDER)
     assert (first.version, first.type, json.loads(first.schema)["name"]) == (1, "AVRO", "Order")

@@ -14,7 +14,7 @@ import type { CheckArguments } from './check-arguments.ts';
 import { CommandFeeder } from './command-feeder.ts';
 import { passwordMask } from './dependency/passwords.ts';
 import { idsQuery } from './ids-command.ts';
-import { readSamples } from './samples.ts';
+import { sampleSource } from './samples.ts';
 import { ServiceProcesses } from './service.ts';
 
 export async function newTrial(session: Session, broker: TemporaryBroker, command: CheckArguments): Promise<Trial> {
@@ -41,7 +41,7 @@ export async function newTrial(session: Session, broker: TemporaryBroker, comman
     service: new ServiceProcesses(session, command, serviceEnv, shell.mask),
     feeder:
       flags.feedCommand === undefined
-        ? new TopicFeeder(cluster, spec, numbers, (schemas) => readSamples(flags, schemas))
+        ? new TopicFeeder(cluster, spec, numbers, sampleSource(flags))
         : new CommandFeeder(session, command, numbers, shell),
     rows: rowsOf('ids-command', flags.idsCommand),
     savedRows: rowsOf('saved-command', flags.savedCommand),

@@ -8,6 +8,7 @@ export function resultText(result: CheckResult): string {
   const section = (title: string, lines: readonly string[]) =>
     lines.length === 0 ? [] : [title, ...lines.map((line) => `  ${line}`)];
   return [
+    section("The end of the service's output:", output),
     [
       `${verdict}: ${summary}`,
       ...warnings.flatMap((each) => [`Warning (${each.cause}): ${each.evidence}`, `  Remedy: ${each.remedy}`]),
@@ -26,7 +27,6 @@ export function resultText(result: CheckResult): string {
       ),
     ),
     notes,
-    section("The end of the service's output:", output),
   ]
     .filter((lines) => lines.length > 0)
     .map((lines) => lines.map(printable).join('\n'))

@@ -2,11 +2,10 @@
 
 import { errorMessage } from '../../base/error-text.ts';
 import { quoted } from '../../base/phrases.ts';
-import type { Sample } from '../../toolkit/check/topic-feeder.ts';
-import type { EncodedRecord } from '../../toolkit/client/records/encoded-record.ts';
+import type { Sample, SampleSource } from '../../toolkit/check/topic-feeder.ts';
+import { type EncodedRecord, type Input, TYPED } from '../../toolkit/client/records/encoded-record.ts';
 import { type Json, JsonNumber, parseExactJson, printExactJson } from '../../toolkit/json/exact-json.ts';
 import { invalid } from '../../toolkit/public/errors.ts';
-import type { ProduceOptions } from '../../toolkit/public/schemas.ts';
 import { fromFormat } from '../client/binary-input.ts';
 import { asUtf8 } from '../client/input-encoding.ts';
 import { splitJson } from '../client/json-input.ts';
@@ -19,15 +18,36 @@ const PLACEHOLDER = '{id}';
 const SAMPLES_MAX = 1000;
 const DEPTH_MAX = 100;
 
-export async function readSamples(flags: Flags, schemas: ProduceOptions): Promise<Sample[]> {
+const DEFAULT_NAME = 'The default input';
+
+export function sampleSource(flags: Flags): SampleSource {
+  const ofValue = (json: string, message: string | undefined): Sample => {
+    const { headers } = recordParser({ header: flags.header ?? [] }, false)(Buffer.from(json), DEFAULT_NAME)!;
+    const valueInput = { form: 'decoded', ...(message !== undefined && { message }) } as const;
+    // As in the default input, no two values have the same id.
+    const record = (id: string) => ({
+      key: null,
+      value: withField(Buffer.from(json), ['id'], id),
+      headers,
+      valueInput,
+    });
+    return { name: DEFAULT_NAME, withId: (id) => withId(record(id), id, flags) };
+  };
+  return {
+    read: (hasValueSchema) => readSamples(flags, hasValueSchema),
+    ofValue: (flags.input ?? flags.value) === undefined ? ofValue : null,
+  };
+}
+
+async function readSamples(flags: Flags, hasValueSchema: boolean): Promise<Sample[]> {
   const { input, value = '{"id":"{id}"}', header = [] } = flags;
-  const parse = recordParser({ ...schemas, header, json: input !== undefined });
+  const parse = recordParser({ header, json: input !== undefined }, hasValueSchema);
   const samples: Sample[] = [];
   const add = (piece: Buffer, name: string): void => {
     const record = parse(piece, name);
     if (record !== null) samples.push({ name, withId: (id) => withId(record, id, flags) });
   };
-  if (input === undefined) add(Buffer.from(value), schemas.keySchema === undefined ? '--value' : '--key or --value');
+  if (input === undefined) add(Buffer.from(value), flags.value === undefined ? DEFAULT_NAME : '--value');
   else {
     try {
       const stream = process.getBuiltinModule('node:fs').createReadStream(input);
@@ -51,6 +71,7 @@ function withId(sample: EncodedRecord, id: string, flags: Flags): EncodedRecord 
     bytes && Buffer.from(bytes.toString('latin1').replaceAll(PLACEHOLDER, id), 'latin1');
   const isKeyTheId = (flags.id ?? 'key') === 'key' && flags.idHeader === undefined;
   const ownKey = isKeyTheId && !sample.key?.includes(PLACEHOLDER) ? null : sample.key;
+  const keepsKey = flags.key === undefined && ownKey !== null;
   const key = filled(flags.key === undefined ? ownKey : Buffer.from(flags.key)) ?? Buffer.from(id);
   const headers = sample.headers
     .filter(([name, bytes]) => name !== flags.idHeader || bytes?.includes(PLACEHOLDER))
@@ -59,11 +80,18 @@ function withId(sample: EncodedRecord, id: string, flags: Flags): EncodedRecord 
     headers.push([flags.idHeader, Buffer.from(id)]);
   }
   const path = /^value\.([\w.]+)$/.exec(flags.id ?? '')?.[1]?.split('.');
-  const value = filled(sample.value);
+  const filledValue = (bytes: Buffer | null): Buffer | null => {
+    const value = filled(bytes);
+    return path && value ? withField(value, path, id) : value;
+  };
+  const filledInput = (input: Input | undefined, fill: typeof filled): Input | undefined =>
+    input?.json === undefined ? input : { ...input, json: fill(input.json)! };
   return {
     key: fromFormat(key, flags.keyFormat, '--key-format: the key'),
+    keyInput: keepsKey ? filledInput(sample.keyInput, filled) : TYPED,
     headers,
-    value: path && value ? withField(value, path, id) : value,
+    value: filledValue(sample.value),
+    valueInput: filledInput(sample.valueInput, filledValue),
   };
 }
 

@@ -9,7 +9,7 @@ import { listed } from '../../toolkit/client/admin/phrases.ts';
 import type { Delivery, Receipt, RecordSource } from '../../toolkit/client/consumer/record-source.ts';
 import { failuresSentence } from '../../toolkit/client/filter/failures.ts';
 import { RecordMatcher } from '../../toolkit/client/filter/record-matcher.ts';
-import { checkPlainSchemas } from '../../toolkit/client/schemas/record-encoder.ts';
+import { checkPlainSchemas } from '../../toolkit/client/schemas/field-schemas.ts';
 import { formatDuration } from '../../toolkit/control-api/time/duration.ts';
 import { TestkitError } from '../../toolkit/public/errors.ts';
 import type { RecordData } from '../../toolkit/public/records.ts';

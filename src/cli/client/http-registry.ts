@@ -2,8 +2,10 @@
  * Calls a schema registry over HTTP. The broker's password goes only to a bootstrap address, and redirects are not
  * followed, because they could lead a login to another host.
  */
+import { OWN_SOFTWARE_NAME, REGISTRY_FEATURE } from '../../base/client-traits.ts';
 import { systemClock, systemTimer } from '../../base/system.ts';
-import { formatEndpoint, isLoopback } from '../../config/listeners.ts';
+import { version } from '../../base/version.ts';
+import { formatEndpoint } from '../../config/listeners.ts';
 import { httpsClientTls, tlsErrorText } from '../../net/tls-context.ts';
 import { isTransient, StatusError } from '../../toolkit/client/schemas/registry-api.ts';
 import {
@@ -20,6 +22,7 @@ import {
   sendHttp,
 } from '../../toolkit/control-api/remote/http-request.ts';
 import { TestkitError } from '../../toolkit/public/errors.ts';
+import { apiVersionsRequest, apiVersionsResponse } from '../../wire/schema/api-versions.ts';
 import {
   brokerApiClient,
   brokerLogin,
@@ -53,12 +56,15 @@ export function httpRegistry(options: HttpRegistryOptions): RegistryTransport {
 }
 
 /** Apache Kafka logs an HTTP request as invalid, so a lookup that the user did not request needs a sign of a registry. */
-export async function mayHaveSubjects({ url, properties, bootstrap, session }: HttpRegistryOptions): Promise<boolean> {
-  if ((url ?? properties.registry.url) !== null) return true;
-  if (!bootstrap.every(({ host }) => isLoopback(host))) return false;
-  // ACLs usually hide the registry's topic from a user.
-  if (properties.sasl?.credential !== undefined) return true;
-  return (await session.client.metadata(null)).topics.some(({ name }) => name === '_schemas');
+export async function mayHaveSubjects({ url, properties, session }: HttpRegistryOptions): Promise<boolean> {
+  const named = url ?? properties.registry.url;
+  // Such a registry exists only in the JVM of a test.
+  if (named !== null) return !named.startsWith('mock://');
+  const { client } = session;
+  const exchange = { request: apiVersionsRequest, response: apiVersionsResponse };
+  const request = { body: { clientSoftwareName: OWN_SOFTWARE_NAME, clientSoftwareVersion: version } };
+  const { body } = await client.retrying(() => client.sendToAny(exchange, request));
+  return body.supportedFeatures.some(({ name }) => name === REGISTRY_FEATURE);
 }
 
 function brokerRegistry(options: HttpRegistryOptions): RegistryTransport {

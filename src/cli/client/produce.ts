@@ -7,14 +7,10 @@ import { errorMessage } from '../../base/error-text.ts';
 import { counted, quoted } from '../../base/phrases.ts';
 import type { EncodedRecord } from '../../toolkit/client/records/encoded-record.ts';
 import { Producer } from '../../toolkit/client/records/producer.ts';
-import { RecordEncoder } from '../../toolkit/client/schemas/record-encoder.ts';
 import { afterLookups } from '../../toolkit/client/schemas/registered-messages.ts';
-import { topicMapping } from '../../toolkit/client/schemas/topic-mapping.ts';
-import { lacksSchemaId, unusedSubjectNotes } from '../../toolkit/client/schemas/unused-subjects.ts';
 import { hasSchema } from '../../toolkit/control-api/seeds/seed.ts';
 import { TestkitError } from '../../toolkit/public/errors.ts';
 import { compressionTypes } from '../../wire/records/record-batch.ts';
-import { schemaIdWarner } from './carried-schema-ids.ts';
 import { addExamples, addRegistryFlag, type Select } from './client-command.ts';
 import type { Context } from './context.ts';
 import { collectPair, INT32_MAX, oneOf, timeMs, wholeNumber } from './flag-values.ts';
@@ -26,16 +22,16 @@ import {
   partitionerOption,
   warnOfStrayTombstones,
 } from './partitioner-choice.ts';
+import { encoderOf, type SchemaFlags, schemaIdWarner } from './produce-schemas.ts';
 import { expiryWarner, warningOfSplitJson } from './produce-warnings.ts';
 import { collectHeaderFormat } from './record-formats.ts';
-import { type InputFlags, recordParser } from './record-input.ts';
+import { recordParser } from './record-input.ts';
 import { keySeparator, type Separator, separator } from './separators.ts';
 import { splitInput, textLines } from './split-input.ts';
 import { endOfInputKeys, untilEndKey } from './typed-input.ts';
 
-interface ProduceFlags extends InputFlags {
+interface ProduceFlags extends SchemaFlags {
   delimiter?: Separator;
-  topicSchema?: boolean;
 }
 
 type EncodingParser = (piece: Buffer, name: string) => EncodedRecord | null | Promise<EncodedRecord | null>;
@@ -94,23 +90,22 @@ export function defineProduce(produce: Command, select: Select): void {
   produce
     .option(
       '--key-schema <subject|id>',
-      "encode each key, which must be JSON, with this subject's latest schema",
+      "encode each key, which must be JSON, with this subject's latest schema (default: the topic's mapping or subject)",
       subjectOrId,
     )
     .option('--value-schema <subject|id>', 'the same for each value', subjectOrId)
-    .option('--key-message <name>', "the Protobuf message of each key (default: the schema's first)")
+    .option(
+      '--key-message <name>',
+      "the Protobuf message of each key (default: a decoded record's own, or the schema's first)",
+    )
     .option('--value-message <name>', 'the same for each value')
-    .option('--keep-schema-ids', "the input's schema ids are valid in this cluster's registry, so do not warn of them")
+    .option('--keep-schema-ids', "the input's schema ids are valid in this cluster's registry, so do not check them")
     .option('--schema-id-in <place>', 'prefix (the default), header or none', oneOf(['prefix', 'header', 'none']))
-    .option('--no-topic-schema', "do not encode with the schema that the topic's settings name")
+    .option('--no-topic-schema', "do not encode with the topic's mapping or subject")
     .action((topic: string, values: string[], flags: ProduceFlags) => {
       if (flags.keepPartitions === true && flags.json !== true) produce.error('error: --keep-partitions needs --json.');
-      for (const field of ['key', 'value'] as const) {
-        if (flags[`${field}Message`] !== undefined && flags[`${field}Schema`] === undefined)
-          produce.error(`error: --${field}-message needs --${field}-schema.`);
-      }
-      if (flags.schemaIdIn !== undefined && !hasSchema(flags))
-        produce.error('error: --schema-id-in needs --key-schema or --value-schema.');
+      if (flags.schemaIdIn === 'none' && !hasSchema(flags))
+        produce.error('error: --schema-id-in none needs --key-schema or --value-schema.');
 
       const isOneTombstone = flags.tombstone === true && flags.key !== undefined;
       if (isOneTombstone && values.length > 0)
@@ -128,7 +123,7 @@ export function defineProduce(produce: Command, select: Select): void {
       ['ottla produce prices --key-separator : < prices.txt', ''],
       ['ottla produce logs --spread --compression zstd < app.log', ''],
       ['ottla produce orders --json < orders.jsonl', ''],
-      [`ottla produce orders '{"total":12}' --value-schema orders-value`, ''],
+      [`ottla produce orders '{"total":12}' --value-schema shop.Order`, ''],
     ],
     `With --json, each line is a record such as {"key":"a","value":{"total":12},"headers":{"source":"test"}}.\n\n${PARTITIONER_HELP}`,
   );
@@ -148,36 +143,16 @@ export function subjectOrId(text: string): string | number {
   return /^\d+$/.test(text) ? wholeNumber(1, INT32_MAX)(text) : text;
 }
 
-async function withTopicSchemas(
-  { session, output }: Context,
-  topic: string,
-  flags: ProduceFlags,
-): Promise<ProduceFlags> {
-  if (flags.topicSchema === false) return flags;
-  const { keySchema, valueSchema } = await topicMapping(session, topic, () => {
-    if (flags.valueSchema !== undefined || flags.valueFormat !== undefined) return;
-    output.warn(
-      `You may not read the settings of ${quoted(topic)}, so any schema that they name is not applied. Grant DescribeConfigs, or pass --no-topic-schema.`,
-    );
-  });
-  return {
-    ...(keySchema !== undefined && flags.keyFormat === undefined && { keySchema }),
-    ...(valueSchema !== undefined && flags.valueFormat === undefined && flags.tombstone !== true && { valueSchema }),
-    ...flags,
-  };
-}
-
 async function writeAll(
   context: Context,
-  { topic, values, flags: typed }: { topic: string; values: readonly string[]; flags: ProduceFlags },
+  { topic, values, flags }: { topic: string; values: readonly string[]; flags: ProduceFlags },
 ): Promise<void> {
   const { session, output } = context;
-  const flags = await withTopicSchemas(context, topic, typed);
   const partitioner = flags.partition === undefined ? (flags.partitioner ?? configuredPartitioner(context)) : undefined;
   const producer = new Producer(session, { ...flags, partitioner });
 
   // A wrong schema, address or topic is reported before the command waits for input.
-  const encoder = await RecordEncoder.create(session, topic, flags);
+  const encoder = await encoderOf(context, topic, flags);
   const missing = await session.client.topic(topic, 'The other topics are').catch((error: unknown) => error);
   await producer.check([{ topic, records: [] }]);
   if (missing instanceof TestkitError && missing.code === 'OTTLA_NOT_FOUND') {
@@ -189,20 +164,24 @@ async function writeAll(
   }
   if (flags.tombstone === true) warnOfStrayTombstones(context, partitioner);
 
-  const parseText = recordParser(flags);
+  const hasValueSchema = encoder.schemaOf('value') !== undefined;
+  const parseText = recordParser(flags, hasValueSchema);
   const warnOfSchemaId = schemaIdWarner(output, flags);
-  const warnOfSubjects = subjectWarner(context, topic, flags);
   const warnOfExpiry = expiryWarner(context, topic);
   const parse: EncodingParser = (piece, name) => {
-    const record = parseText(piece, name);
-    if (record !== null) warnOfSchemaId(record, name);
-    return record && afterLookups(() => encoder.encode(record, 0, name));
+    const given = parseText(piece, name);
+    if (given === null) return null;
+    return afterLookups(() => {
+      const written = encoder.encode(given, 0, name);
+      warnOfSchemaId({ given, written }, name);
+      return written;
+    });
   };
 
   const input =
     values.length > 0
       ? { pieces: [values.map((value) => Buffer.from(value))], nameOf: numbered('value') }
-      : await splitStandardInput(context, flags);
+      : await splitStandardInput(context, flags, hasValueSchema);
   let [read, written] = [0, 0];
   try {
     for await (const pieces of input.pieces) {
@@ -212,7 +191,6 @@ async function writeAll(
         records.length === 0 ? [] : await producer.send({ topic, records, nameOf: (index) => names[index]! });
       written += positions.length;
 
-      await warnOfSubjects(records);
       await warnOfExpiry(records, names);
       if (output.isJson) await output.jsonLines(positions.map((each) => JSON.stringify(each)));
       if (failure !== null) throw failure;
@@ -224,25 +202,11 @@ async function writeAll(
   if (!output.isJson) await output.done(null, `Wrote ${counted(written, 'record')} to ${quoted(topic)}.`);
 }
 
-/** Returns a function that warns of the first key, and of the first value, that ignores the topic's subject. */
-function subjectWarner({ session, output }: Context, topic: string, flags: ProduceFlags) {
-  const all = flags.topicSchema === false ? [] : (['key', 'value'] as const);
-  const fields = new Set(all.filter((field) => flags[`${field}Schema`] === undefined));
-  return async (records: readonly EncodedRecord[]): Promise<void> => {
-    const plain = [...fields].filter((field) =>
-      records.some((each) => lacksSchemaId(field, each[field], each.headers)),
-    );
-    for (const field of plain) fields.delete(field);
-    for (const note of await unusedSubjectNotes(session, topic, plain))
-      output.warn(`${note} If the data is meant to be plain, add --no-topic-schema.`);
-  };
-}
-
 const numbered = (unit: string) => (index: number) => `${unit} ${index + 1}`;
 
-async function splitStandardInput(context: Context, flags: ProduceFlags): Promise<Input> {
-  const { delimiter, json, valueSchema, valueFormat } = flags;
-  const isText = (delimiter !== '' && !Buffer.isBuffer(delimiter)) || (valueSchema ?? valueFormat) !== undefined;
+async function splitStandardInput(context: Context, flags: ProduceFlags, hasValueSchema: boolean): Promise<Input> {
+  const { delimiter, json, valueFormat } = flags;
+  const isText = (delimiter !== '' && !Buffer.isBuffer(delimiter)) || hasValueSchema || valueFormat !== undefined;
   const remedy = "Save it as UTF-8, or write it unchanged as one record with --delimiter ''.";
   const bytes = isText ? asUtf8(readInput(context), remedy) : readInput(context);
   if (delimiter !== undefined) return { pieces: splitInput(bytes, Buffer.from(delimiter)), nameOf: numbered('record') };

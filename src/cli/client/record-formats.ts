@@ -58,6 +58,8 @@ function formattedField(
   return { [`${field}Error`]: `It has ${counted(bytes.length, 'byte')}, which does not fit the format ${format}.` };
 }
 
+type DecodeSteps = (record: RecordContent) => Steps<DecodedFields>;
+
 /** Decodes the results of `withFormats`. A converted number becomes JSON, so that a filter compares it as a number. */
 export class FormatDecoder extends RecordDecoder {
   readonly #flags: FormatFlags;
@@ -68,15 +70,23 @@ export class FormatDecoder extends RecordDecoder {
   }
 
   override steps(record: RecordContent): Steps<DecodedFields> {
-    const { keyFormat, valueFormat } = this.#flags;
-    return (keyFormat ?? valueFormat) === undefined ? super.steps(record) : this.#formattedSteps(record);
+    return this.#withFormats(record, (rest) => super.steps(rest));
   }
 
-  *#formattedSteps(record: RecordContent): Steps<DecodedFields> {
+  override shownSteps(record: RecordContent): Steps<DecodedFields> {
+    return this.#withFormats(record, (rest) => super.shownSteps(rest));
+  }
+
+  #withFormats(record: RecordContent, decode: DecodeSteps): Steps<DecodedFields> {
+    const { keyFormat, valueFormat } = this.#flags;
+    return (keyFormat ?? valueFormat) === undefined ? decode(record) : this.#formattedSteps(record, decode);
+  }
+
+  *#formattedSteps(record: RecordContent, decode: DecodeSteps): Steps<DecodedFields> {
     const { keyFormat, valueFormat } = this.#flags;
     const [decodedKeyJson, decodedValueJson] = [numberIn(record.key, keyFormat), numberIn(record.value, valueFormat)];
     // A field that has a format has no schema, even if it begins with a zero byte as a schema's ID does.
-    const others = yield* super.steps({
+    const others = yield* decode({
       ...record,
       ...(keyFormat && { key: null }),
       ...(valueFormat && { value: null }),

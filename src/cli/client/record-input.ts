@@ -1,9 +1,12 @@
 /** Turns one argument or line of `ottla produce` into a record. */
 import { isUtf8 } from 'node:buffer';
+import type { BinaryFormat } from '../../base/binary-formats.ts';
 import { quoted } from '../../base/phrases.ts';
 import { hasNulOrCtrlZ, NOT_TEXT_PROBLEM } from '../../base/text-file.ts';
-import type { EncodedRecord } from '../../toolkit/client/records/encoded-record.ts';
+import { type EncodedRecord, type Input, TYPED } from '../../toolkit/client/records/encoded-record.ts';
 import { newRecordFromJson } from '../../toolkit/client/records/record-json.ts';
+import { jsonForNamed } from '../../toolkit/client/schemas/input-to-encode.ts';
+import type { RecordField } from '../../toolkit/client/schemas/schema-ids.ts';
 import { TestkitError } from '../../toolkit/public/errors.ts';
 import type { ProduceOptions } from '../../toolkit/public/schemas.ts';
 import { fromFormat } from './binary-input.ts';
@@ -26,30 +29,43 @@ export interface InputFlags extends ProduceOptions, FormatFlags {
 /** Returns null for a line that holds no record. Throws a TestkitError that begins with `name`, such as "line 3". */
 export type RecordParser = (piece: Buffer, name: string) => EncodedRecord | null;
 
-export function recordParser(flags: InputFlags): RecordParser {
+/** `hasValueSchema` says whether a schema encodes the values, whether or not the flags name it. */
+export function recordParser(flags: InputFlags, hasValueSchema: boolean): RecordParser {
   const { keyFormat, valueFormat } = flags;
-  const parse = unformattedParser(flags);
+  const parse = unformattedParser(flags, hasValueSchema);
   if ((keyFormat ?? valueFormat) === undefined) return parse;
   const skipsBlank = valueFormat !== undefined && valueFormat !== 'hex' && valueFormat !== 'base64';
   return (piece, name) => {
     const record = parse(piece, name);
     if (record === null || (skipsBlank && record.value !== null && piece.toString().trim() === '')) return null;
-    const key = fromFormat(record.key, keyFormat, `${name}: the key`);
-    return { ...record, key, value: fromFormat(record.value, valueFormat, `${name}: the value`) };
+    return withFormat(withFormat(record, 'key', keyFormat, name), 'value', valueFormat, name);
   };
 }
 
+/** Like a schema, a format takes the JSON text of its field, and prefers the decoded form that `consume` added. */
+function withFormat(
+  record: EncodedRecord,
+  field: RecordField,
+  format: BinaryFormat | undefined,
+  name: string,
+): EncodedRecord {
+  if (format === undefined) return record;
+  const bytes = fromFormat(jsonForNamed(record, field, `${name}: `), format, `${name}: the ${field}`);
+  return { ...record, [field]: bytes, [`${field}Input`]: undefined };
+}
+
 /** A key or value that has a format is still its text. */
-function unformattedParser(flags: InputFlags): RecordParser {
+function unformattedParser(flags: InputFlags, hasValueSchema: boolean): RecordParser {
   const headers = (flags.header ?? []).map(
     ([name, value]) =>
       [name, fromFormat(Buffer.from(value), flags.headerFormat?.get(name), '--header: the value')] as const,
   );
-  const overrides = given({ key: bytesOf(flags.key), partition: flags.partition, timestamp: flags.timestamp });
+  const key = flags.key !== undefined && { key: Buffer.from(flags.key), keyInput: TYPED };
+  const overrides = { ...key, ...given({ partition: flags.partition, timestamp: flags.timestamp }) };
   if (flags.json !== true) {
-    const parse = flags.valueSchema === undefined ? textParser(flags) : jsonValueParser(flags);
+    const parse = hasValueSchema ? jsonValueParser(flags) : textParser(flags);
     // Object.assign is faster than spreading, and this runs for every line.
-    const common = { headers, ...overrides };
+    const common = { headers, keyInput: TYPED, valueInput: TYPED, ...overrides };
     return (piece, name) => {
       const record = parse(piece, name);
       return record && Object.assign(record, common);
@@ -101,9 +117,8 @@ function jsonRecord(piece: Buffer, name: string, flags: InputFlags): EncodedReco
   // kcat prints binary data as it is, although that is not valid JSON.
   if (!isText && !/^\{"topic":"[^"]*","partition":\d+,"offset":\d+,"(tstype|broker)":/.test(text))
     throw invalid(name, 'this is not UTF-8 text. Put binary data in "valueBase64".');
-  const { keyFormat, valueFormat, headerFormat, keySchema = keyFormat, valueSchema = valueFormat } = flags;
-  // Like a schema, a format needs the JSON text of its field, and prefers the decoded form that `consume` added.
-  const options = { keepsPartition: flags.keepPartitions === true, schemas: given({ keySchema, valueSchema }) };
+  const { headerFormat } = flags;
+  const options = { keepsPartition: flags.keepPartitions === true };
   const record = isText
     ? newRecordFromJson(text, name, options)
     : fromLatin1(newRecordFromJson(piece.toString('latin1'), name, options));
@@ -123,7 +138,9 @@ function fromLatin1(record: EncodedRecord): EncodedRecord {
   const headers = record.headers.map(
     ([name, value]) => [Buffer.from(name, 'latin1').toString(), restored(value)] as const,
   );
-  return { ...record, key: restored(record.key), value: restored(record.value), headers };
+  const input = (read?: Input) => (read?.json ? { ...read, json: restored(read.json)! } : read);
+  const inputs = { keyInput: input(record.keyInput), valueInput: input(record.valueInput) };
+  return { ...record, key: restored(record.key), value: restored(record.value), headers, ...inputs };
 }
 
 function bytesOf(text: Separator | undefined): Buffer | undefined {

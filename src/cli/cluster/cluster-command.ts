@@ -188,7 +188,7 @@ export async function startCluster(plan: StartPlan, announce: Announce): Promise
         if (from !== undefined) {
           await directory.copyMarker.removeAfter(() => copyToMembers(session, from, { processOf, shareBoundaries }));
         }
-        if (needsRegistry(startup)) content = await requestSchemas(supervisor.processOf(1));
+        if (needsRegistry(startup)) content = await requestSchemas(processOf(1), ephemeral ? null : path);
         await loadSeeds(session, { ...seeding, seeds: content.seeds ?? seeds, shareBoundaries }).catch(rejectSeeds);
       });
     }

@@ -237,7 +237,7 @@ export function runClusterMember(isForUser: (error: unknown) => error is Error):
       case 'schemas':
         if (node === null)
           report({ kind: 'applied', failure: 'A broker was restarted while it registered the schemas.' });
-        else void applyOwnSchemas(node.testkit).then(report);
+        else void applyOwnSchemas(node.testkit, command).then(report);
         break;
       case 'chaos':
         if (node === null) report({ kind: 'chaos', failure: 'A broker was restarted while it started chaos.' });

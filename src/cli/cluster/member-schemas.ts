@@ -14,6 +14,7 @@ import { requestOfMember } from './member-request.ts';
 /** Every broker has the schemas and the seeds since its start. */
 export interface SchemasCommand {
   readonly kind: 'schemas';
+  readonly dataDir: string | null;
 }
 
 export type SchemasReport = { readonly kind: 'applied' } & (
@@ -22,17 +23,20 @@ export type SchemasReport = { readonly kind: 'applied' } & (
 );
 
 /** Runs in the supervisor. Rejects with a ClusterError. */
-export async function requestSchemas(child: ChildProcess | null): Promise<StartupContent> {
-  const report = await requestOfMember<SchemasCommand, SchemasReport>(child, { kind: 'schemas' }, 'applied');
+export async function requestSchemas(child: ChildProcess | null, dataDir: string | null): Promise<StartupContent> {
+  const report = await requestOfMember<SchemasCommand, SchemasReport>(child, { kind: 'schemas', dataDir }, 'applied');
   if (report === null) throw new ClusterError('A broker exited while it registered the schemas.');
   if ('content' in report) return report.content;
   throw blame(new ClusterError(report.failure), ...(report.keys ?? []));
 }
 
 /** Runs in a broker. */
-export async function applyOwnSchemas(node: TestkitNode): Promise<SchemasReport> {
+export async function applyOwnSchemas(node: TestkitNode, { dataDir }: SchemasCommand): Promise<SchemasReport> {
   try {
-    return { kind: 'applied', content: await applySchemasIn(node.cluster, node.startup(), node.logger) };
+    return {
+      kind: 'applied',
+      content: await applySchemasIn(node.cluster, node.startup(), { logger: node.logger, dataDir }),
+    };
   } catch (error) {
     return { kind: 'applied', failure: errorMessage(error), keys: blamedKeys(error) };
   }

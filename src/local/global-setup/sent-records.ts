@@ -1,6 +1,6 @@
 /**
  * Seed records are converted to bytes in the runner's process, because IPC drops prototypes and so `toJSON`. The bytes
- * depend on which fields have a schema. A project file or a topic's settings may decide that, so each case is sent.
+ * depend on which fields have a named schema. A project file may decide that, so each case is sent.
  */
 import { errorMessage } from '../../base/error-text.ts';
 import { RecordSource, type Seed, seedOf } from '../../toolkit/control-api/seeds/seed.ts';
@@ -28,7 +28,7 @@ export function sentOptions({ topics, ...given }: GivenOptions): SentOptions {
   const hasProject = given.project !== undefined || Boolean(given.foundProjects?.length);
   const sent = topics.map(({ records, ...topic }) => {
     if (records === undefined) return topic;
-    const cases = hasProject || topic.configs !== undefined ? ALL_CASES : [topic];
+    const cases = hasProject ? ALL_CASES : [topic];
     return { ...topic, records: new Map(cases.map((each) => [caseOf(each), converted(topic.name, records, each)])) };
   });
   return { ...given, topics: sent };

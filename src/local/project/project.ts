@@ -33,8 +33,6 @@ import { schemaPaths } from '../schemas-option.ts';
 import { seedSources } from '../seed-files.ts';
 import { loadSnapshotFile } from '../snapshot-file.ts';
 import { type GivenOptions, type GivenTopic, givenTopic, textOf } from '../start/given-options.ts';
-import { expanded } from '../start/option-table.ts';
-import { readSchemas } from '../start/schemas.ts';
 import { checkSource, refuseUnknownSettings } from '../start-options.ts';
 import { PROJECT_SHAPE } from './fields.ts';
 import { unknownName, YamlFile } from './yaml-file.ts';
@@ -121,13 +119,6 @@ export class Project {
     };
   }
 
-  /** Returns the file's subjects if a program replaced this topic's seed. Its own subjects encode nothing unless named. */
-  subjectsFor({ seededBy, records }: GivenTopic): Set<string> | null {
-    if (seededBy !== 'file' || this.options.topics!.some((topic) => topic.records === records)) return null;
-    const { schemas, schemaExport } = readSchemas(expanded(this.options));
-    return new Set([...schemas, ...(schemaExport?.latest ?? [])].map(({ subject }) => subject));
-  }
-
   /** Adds the line to an error of the start, if it blames something that the file sets, and escapes the file's text in it. */
   locate(error: unknown): unknown {
     if (error instanceof OttlaError) {
@@ -180,7 +171,7 @@ export class Project {
         : RecordSource.ofJson(Buffer.from(`[${records}]`), `topic "${topic.name}"`);
     const place = `${key}/${seed ? 'seed' : 'records'}`;
     const located = new RecordSource((encoding) => this.#at(place, () => source().read(encoding)));
-    return { ...topic, records: located, seededBy: 'file' };
+    return { ...topic, records: located, isSeedInFile: true };
   }
 
   #at<T>(key: string, read: () => T): T {

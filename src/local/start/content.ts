@@ -5,9 +5,8 @@ import { authorizerSettings } from '../../config/definitions/authorizer-settings
 import type { NodeConfig } from '../../config/node-config.ts';
 import type { TopicSpec } from '../../config/sources/topic-spec.ts';
 import { rejectSeeds } from '../../node/startup-seeds.ts';
-import { mappingIn } from '../../toolkit/client/schemas/topic-mapping.ts';
 import type { StartupState } from '../../toolkit/control-api/reset/startup-state.ts';
-import { hasSchema, type Seed, seedOf } from '../../toolkit/control-api/seeds/seed.ts';
+import { type Seed, seedOf } from '../../toolkit/control-api/seeds/seed.ts';
 import type { Acl } from '../../toolkit/public/security.ts';
 import { aclsOption } from '../acls-option.ts';
 import { invalidOption } from '../checked-options.ts';
@@ -54,8 +53,7 @@ export function readAcls(plan: StartPlan, config: NodeConfig | null): Acl[] {
 
 async function readFiles(plan: StartPlan, config: NodeConfig | null): Promise<Startup> {
   const { schemaExport, schemas } = readSchemas(plan);
-  const subjects = new Set([...(schemaExport?.latest ?? []), ...schemas].map(({ subject }) => subject));
-  const topics = topicsOf(plan, config).map((topic) => withEncoding(topic, plan.file?.subjectsFor(topic) ?? subjects));
+  const topics = topicsOf(plan, config);
   return { topics: mergedBy('name', topics.map(specOf)), schemaExport, schemas, seeds: topics.flatMap(seedsOf) };
 }
 
@@ -72,7 +70,7 @@ function topicsOf({ topics = [], seeds, partitioner }: StartPlan, config: NodeCo
       ...all.find((topic) => topic.name === name),
       name,
       records,
-      seededBy: 'flag',
+      isSeedInFile: true,
       ...hashed,
     }),
   );
@@ -81,34 +79,15 @@ function topicsOf({ topics = [], seeds, partitioner }: StartPlan, config: NodeCo
 
 export const PARTITIONER_PROBLEM = '--partitioner needs --seed, because clients choose their own partitions';
 
-/** Adds the schemas that the topic's settings name, and the subjects that are named after it. */
-function withEncoding(topic: GivenTopic, subjects: ReadonlySet<string>): GivenTopic {
-  const { name, seededBy, records, keySchema, valueSchema, keyMessage, valueMessage, schemaIdIn } = topic;
-  // A topic that has nothing to encode must not load the codecs.
-  const isEncoded = records ? seededBy : (keySchema ?? valueSchema ?? keyMessage ?? valueMessage ?? schemaIdIn);
-  if (isEncoded === undefined) return topic;
-  const mapping = mappingIn(specOf(topic).configs);
-  // Releases differ here: beside such settings, a subject encodes the other field of a file's seed, but not of `--seed`.
-  if (seededBy === 'flag' && hasSchema(mapping)) return { ...topic, ...mapping };
-  return {
-    ...(seededBy && subjects.has(`${name}-key`) && { keySchema: `${name}-key` }),
-    ...(seededBy && subjects.has(`${name}-value`) && { valueSchema: `${name}-value` }),
-    ...mapping,
-    ...topic,
-  };
-}
-
 function specOf({ name, partitions = -1, replicas = -1, configs, ...topic }: GivenTopic): TopicSpec {
   const mapping = topic.schemaIdIn === 'none' && mappingSettings(topic);
   return { name, partitions, replicationFactor: replicas, configs: textOf({ ...mapping, ...configs }) };
 }
 
-function seedsOf({ name, partitions, replicas, configs, records, seededBy, ...encoding }: GivenTopic): Seed[] {
+function seedsOf({ name, partitions, replicas, configs, records, isSeedInFile, ...encoding }: GivenTopic): Seed[] {
   if (Object.keys(encoding).length > 0) checkEncoding(name, encoding, records !== undefined);
   if (records === undefined) return [];
-  const { schemaIdIn, ...mapped } = mappingIn(textOf(configs));
-  // With a schema of its own, the encoder decides for each field whether it gets a prefix.
-  return [seedOf(name, records, { ...mapped, ...(schemaIdIn && !hasSchema(encoding) && { schemaIdIn }), ...encoding })];
+  return [seedOf(name, records, encoding, isSeedInFile)];
 }
 
 function refuseCopy(

@@ -10,8 +10,8 @@ export const PROJECT_FILES = ['ottla.yaml', 'ottla.yml'];
 
 export interface GivenTopic extends Omit<BrokerTopic, 'records'> {
   readonly records?: NonNullable<BrokerTopic['records']> | RecordSource;
-  /** The subjects that are named after the topic encode such a seed. A program names its schemas itself. */
-  readonly seededBy?: 'file' | 'flag';
+  /** Whether the records come from a seed file or the project file, and not from a program. */
+  readonly isSeedInFile?: boolean;
 }
 
 /** An option that was not given is absent, because only the plan knows the defaults. */

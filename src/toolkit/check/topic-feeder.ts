@@ -7,11 +7,11 @@ import type { Place } from '../client/delivery/record-path.ts';
 import type { EncodedRecord } from '../client/records/encoded-record.ts';
 import { Producer } from '../client/records/producer.ts';
 import { RecordEncoder } from '../client/schemas/record-encoder.ts';
-import { afterLookups, LookupNeeded } from '../client/schemas/registered-messages.ts';
-import { topicMapping } from '../client/schemas/topic-mapping.ts';
+import { afterLookups } from '../client/schemas/registered-messages.ts';
+import { exampleOf } from '../client/schemas/schema-example.ts';
+import type { RecordField } from '../client/schemas/schema-ids.ts';
 import { TestkitError } from '../public/errors.ts';
 import type { RecordData } from '../public/records.ts';
-import type { ProduceOptions } from '../public/schemas.ts';
 import type { CheckedCluster } from './cluster.ts';
 import { type Feeder, isBelow, type Offsets, type Promises } from './feeder.ts';
 import type { InputNumbers } from './input-numbers.ts';
@@ -23,8 +23,14 @@ export interface Sample {
   withId(id: string): EncodedRecord;
 }
 
-/** Returns the records from which the input of a topic with these schemas is made. */
-type SampleSource = (schemas: ProduceOptions) => Promise<Sample[]>;
+export interface SampleSource {
+  /** Returns the records from which the input of a topic is made. */
+  read(hasValueSchema: boolean): Promise<Sample[]>;
+  /** Makes a sample from a decoded value. It is null if the user has described the values. */
+  readonly ofValue: ((json: string, message: string | undefined) => Sample) | null;
+}
+
+const SEED_SAMPLES_MAX = 20;
 
 interface Target {
   readonly topic: string;
@@ -40,50 +46,68 @@ export class TopicFeeder implements Feeder {
   readonly #cluster: CheckedCluster;
   readonly #spec: CheckSpec;
   readonly #numbers: InputNumbers;
-  readonly #readSamples: SampleSource;
+  readonly #source: SampleSource;
   readonly #producer: Producer;
   /** The number of each input, by the name of its place. */
   readonly #written = new Map<string, number>();
   #targets: Target[] = [];
   #rounds = 0;
 
-  constructor(cluster: CheckedCluster, spec: CheckSpec, numbers: InputNumbers, readSamples: SampleSource) {
+  constructor(cluster: CheckedCluster, spec: CheckSpec, numbers: InputNumbers, source: SampleSource) {
     this.#cluster = cluster;
     this.#spec = spec;
     this.#numbers = numbers;
-    this.#readSamples = readSamples;
+    this.#source = source;
     this.#producer = new Producer(cluster.session);
   }
 
   /** Looks up the partitions and schemas, which a service may add when it starts. */
   async prepare(): Promise<void> {
-    const { backend, session } = this.#cluster;
+    const { session } = this.#cluster;
     const { delivery, keyFormat } = this.#spec;
-    const subjects = await backend('listSchemas', {}).catch((error: unknown) => {
-      if (error instanceof TestkitError && error.code === 'OTTLA_NOT_ENABLED') return [];
-      throw error;
-    });
-    const existing = (name: string) => subjects.find(({ subject }) => subject === name)?.subject;
+    const fields: RecordField[] = keyFormat === undefined ? ['key', 'value'] : ['value'];
+    const bypass = 'Describe an input that fits with --key, --value or --input.';
     this.#targets = [];
     for (const topic of delivery.from) {
-      const mapping = await topicMapping(session, topic);
-      const { keySchema = existing(`${topic}-key`), valueSchema = existing(`${topic}-value`) } = mapping;
-      const schemas = {
-        ...(keySchema !== undefined && keyFormat === undefined && { keySchema }),
-        ...(valueSchema !== undefined && { valueSchema }),
-      };
+      const encoder = await RecordEncoder.create(session, topic, {}, { fields, bypass });
       const { partitions } = await topicWithOffsets(session, topic);
       for (const { partition, endOffset } of partitions)
         this.endOffsets.set(partitionName({ topic, partition }), endOffset!);
-      const target = {
-        topic,
-        partitions: partitions.map(({ partition }) => partition),
-        samples: await this.#readSamples(schemas),
-        encoder: await RecordEncoder.create(session, topic, schemas),
-      };
-      for (const index of target.samples.keys()) await afterLookups(() => this.#record(target, index));
+      const samples = await this.#samplesFor(topic, encoder);
+      const target = { topic, partitions: partitions.map(({ partition }) => partition), samples, encoder };
+      for (const index of samples.keys()) await afterLookups(() => this.#record(target, index));
       this.#targets.push(target);
     }
+  }
+
+  /** If the default input does not fit the topic's schema, the seed takes its place, or else an example. */
+  async #samplesFor(topic: string, encoder: RecordEncoder): Promise<readonly Sample[]> {
+    const schema = encoder.schemaOf('value');
+    const given = await this.#source.read(schema !== undefined);
+    const { ofValue } = this.#source;
+    if (schema === undefined || ofValue === null) return given;
+
+    const fitting = async (samples: readonly Sample[]): Promise<Sample[]> => {
+      const found: Sample[] = [];
+      for (const sample of samples) {
+        try {
+          await afterLookups(() => this.#record({ samples: [sample], encoder }, 0));
+          found.push(sample);
+        } catch (error) {
+          if (!(error instanceof TestkitError)) throw error;
+        }
+      }
+      return found;
+    };
+    if ((await fitting(given)).length > 0) return given;
+
+    const seed = await this.#cluster.backend('records', { topic, max: SEED_SAMPLES_MAX });
+    const seeded = await fitting(
+      seed.flatMap(({ decodedValueJson: json, valueSchema }) => (json ? ofValue(json, valueSchema?.message) : [])),
+    );
+    if (seeded.length > 0) return seeded;
+    const { text } = await exampleOf(async () => schema.parsed, schema.message);
+    return text === null ? given : [ofValue(text, schema.message)];
   }
 
   get sampleCount(): number {
@@ -137,15 +161,8 @@ export class TopicFeeder implements Feeder {
     return (input) => (isBelow(input, committed) ? 'committed' : null);
   }
 
-  #record({ samples, encoder }: Target, index: number): EncodedRecord {
+  #record({ samples, encoder }: Pick<Target, 'samples' | 'encoder'>, index: number): EncodedRecord {
     const { name, withId } = samples[index % samples.length]!;
-    const record = withId(String(this.#numbers.take()));
-    try {
-      return encoder.encode(record, index, name);
-    } catch (error) {
-      if (error instanceof LookupNeeded) throw error;
-      // The schema of the key may want a JSON string. Any other error is thrown again.
-      return encoder.encode({ ...record, key: Buffer.from(JSON.stringify(String(record.key))) }, index, name);
-    }
+    return encoder.encode(withId(String(this.#numbers.take())), index, name);
   }
 }

@@ -28,7 +28,7 @@ function wasRead(record: unknown): record is KafkaRecord {
  */
 function copyOf(record: KafkaRecord, options: ProduceOptions): NewRecord {
   const { topic, partition, offset, transaction, rawHeaders, headers, timestamp, exactTimestamp, ...others } = record;
-  const { decodedKey, decodedValue, keySchema, valueSchema, keyError, valueError, ...rest } = others;
+  const { decodedKey, decodedValue, keyError, valueError, ...rest } = others;
   return {
     ...rest,
     key: contentOf(record, 'key', options),

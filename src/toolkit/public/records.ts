@@ -1,12 +1,12 @@
 import type { Bytes } from './bytes.ts';
 import { parseDecodedJson } from './decoded-json.ts';
-import { TestkitError } from './errors.ts';
+import { invalid, TestkitError } from './errors.ts';
 import { rememberPartition } from './read-partitions.ts';
 import type { DecodedFields, PlainSchemas, RecordSchema } from './schemas.ts';
 
 /**
- * A record to produce. A key, value or header value is a string, bytes or `null`; anything else is written as JSON. A key
- * or value that has a schema is the value to encode, and may hold a bigint, a Date or a Buffer at any depth.
+ * A record to produce. A key, value or header value is a string, bytes or `null`; anything else is written as JSON. If the
+ * topic has a schema, such a key or value is encoded instead, and may hold a bigint, a Date or a Buffer at any depth.
  */
 export interface NewRecord {
   readonly key?: unknown;
@@ -18,6 +18,9 @@ export interface NewRecord {
   readonly partition?: number;
   /** A `Date`, or milliseconds since the epoch. Defaults to the current time. */
   readonly timestamp?: number | bigint | Date;
+  /** Those of a decoded record, whose Protobuf messages are kept. */
+  readonly keySchema?: Pick<RecordSchema, 'message'> | undefined;
+  readonly valueSchema?: Pick<RecordSchema, 'message'> | undefined;
 }
 
 /** Where a record is stored. */
@@ -57,7 +60,10 @@ export interface RecordsOptions extends PlainSchemas {
   readonly max?: number;
   /** Defaults to `read_committed`, which omits the records of aborted and open transactions. */
   readonly isolation?: 'read_committed' | 'read_uncommitted';
-  /** Decodes the keys and values that name a schema of the registry. `key` and `value` still hold the stored bytes. */
+  /**
+   * By default, keys and values are decoded by their schema ids or the topic's mapping, up to the limit of a result. With
+   * true, the call fails at that limit, and false turns decoding off. `key` and `value` always hold the stored bytes.
+   */
   readonly decode?: boolean;
 }
 
@@ -77,9 +83,9 @@ export class KafkaRecord implements RecordData {
   readonly rawHeaders: RecordData['rawHeaders'];
   declare readonly exactTimestamp?: bigint;
   declare readonly transaction?: 'aborted' | 'open';
-  /** The key in decoded form, if `decode` found a schema for it. An integer beyond 2^53 is a bigint. */
+  /** The key in decoded form, if it has a schema. An integer beyond 2^53 is a bigint. */
   declare readonly decodedKey?: unknown;
-  /** The value in decoded form, if `decode` found a schema for it. An integer beyond 2^53 is a bigint. */
+  /** The value in decoded form, if it has a schema. An integer beyond 2^53 is a bigint. */
   declare readonly decodedValue?: unknown;
   declare readonly keySchema?: RecordSchema;
   declare readonly valueSchema?: RecordSchema;
@@ -115,13 +121,15 @@ export class KafkaRecord implements RecordData {
     return this.value?.toString() ?? null;
   }
 
-  /** Parses the value as JSON. Returns `null` for a tombstone. */
+  /** Returns the decoded value if it has a schema, and otherwise parses it as JSON. Returns `null` for a tombstone. */
   json<T = unknown>(): T {
+    if (this.decodedValue !== undefined) return this.decodedValue as T;
+    const record = `offset ${this.offset} in partition ${this.partition} of topic "${this.topic}"`;
+    if (this.valueError !== undefined) throw invalid(`The value at ${record} is not decoded. ${this.valueError}`);
     const text = this.text() ?? 'null';
     try {
       return JSON.parse(text);
     } catch (cause) {
-      const record = `offset ${this.offset} in partition ${this.partition} of topic "${this.topic}"`;
       const start = JSON.stringify(text.length > SHOWN_LENGTH_MAX ? `${text.slice(0, SHOWN_LENGTH_MAX)}…` : text);
       const message = `The value at ${record} is not JSON: ${start}. Read it with text(), or use its bytes in value.`;
       throw new TestkitError('OTTLA_INVALID_ARGUMENT', message, { cause });

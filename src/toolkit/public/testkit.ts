@@ -40,7 +40,7 @@ export abstract class Testkit extends PlainMethods {
 
   /**
    * Writes records, which may come from `records()`. Resolves with their positions when all in-sync replicas have them.
-   * With a schema in the options, nothing is written unless every record fits it.
+   * The topic's mapping or subject encodes structured keys and values, and nothing is written unless all of them fit.
    */
   async produce(topic: string, records: readonly NewRecord[], options?: ProduceOptions): Promise<RecordPosition[]> {
     const schemas = optional(options);

@@ -103,10 +103,14 @@ export interface DecodeOptions {
   readonly findMessage?: MessageFinder | undefined;
   /** Writes Avro's dates and times as ISO 8601 text. This is for display, because a union may encode the text as a string. */
   readonly formatTimes?: boolean;
+  /** Leaves out the fields that a Protobuf schema does not declare, as Kafka's console consumers do. */
+  readonly omitsUnknownFields?: boolean;
 }
 
 export interface ParsedSchema {
   readonly type: SchemaType;
+  /** Whether every value other than null is text. */
+  readonly isString: boolean;
   text(form: TextForm): string;
   /** The text that version 1 of `_schemas` holds for the same source. Throws a SchemaError. */
   formerText?(normalizes: boolean): string;
@@ -121,6 +125,8 @@ export interface ParsedSchema {
   incompatibilities(older: ParsedSchema, direction: Direction, options?: ComparisonOptions): Incompatibility[];
   /** Proposes a value as JSON text, if it finds one. Throws a ValueError or a SchemaError. */
   example(message?: string): string | undefined;
+  /** Returns the full name of a Protobuf message, by default the first. Throws a ValueError. */
+  messageName?(message?: string): string;
   /** `message` names a Protobuf message. Throws a ValueError. */
   encode(value: Json, message?: string, findMessage?: MessageFinder): EncodedValue;
   /**

@@ -213,17 +213,14 @@ test('every use of an anchor in a record gives the same JSON', () => {
   expect(values).toEqual(['[1,{"a":"b"}]', '[[1,{"a":"b"}],[1,{"a":"b"}]]']);
 });
 
-test.each([
-  ['', 'A'],
-  ['schemas: {o-value: order.avsc}', '\0\0\0\0\x01\x02A'],
-])("only the file's subjects encode records that replace its seed: %s", async (extra, stored) => {
+test.each(['', 'schemas: {o-value: order.avsc}'])("a program's subject encodes its records: %s", async (extra) => {
   await using broker = await Broker.start({
     project: saved(`ephemeral: true\ntopics: [{name: o, seed: orders.jsonl}]\n${extra}`),
     port: 0,
     schemas: { 'o-value': { schema: { type: 'string' } } },
     topics: [{ name: 'o', records: [{ value: 'A' }] }],
   });
-  expect(await broker.records('o')).toMatchObject([{ value: Buffer.from(stored) }]);
+  expect(await broker.records('o')).toMatchObject([{ value: Buffer.from('\0\0\0\0\x01\x02A') }]);
 });
 
 test('a topic that is given twice is created once, also without a file', async () => {

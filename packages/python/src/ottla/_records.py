@@ -1,18 +1,21 @@
 """The records that a test writes and reads."""
 
 import json
+import re
 from base64 import b64decode, b64encode
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Any, Literal, TypedDict
 
 from ._conversions import Time, decode, epoch_ms, to_json
-from ._errors import invalid_argument
+from ._errors import OttlaError, invalid_argument
 from ._exact_json import read_exact, write_exact
 from .models import RecordSchema
 
 _EXAMPLE = '{"key": "a", "value": {"total": 12}}'
 _SHOWN_LENGTH_MAX = 60
+# Matches every float that may have been rounded, which a schema's integer field refuses.
+_LARGE_FLOAT = re.compile(r"\d{16}\.|e\+1")
 
 
 class _RecordValue(TypedDict):
@@ -22,7 +25,7 @@ class _RecordValue(TypedDict):
 class NewRecord(_RecordValue, total=False):
     """A record to write. Strings, bytes and None are written as they are, and anything else as JSON.
 
-    With a schema, a key or a value other than None is encoded, and may contain bytes, Decimals and UUIDs.
+    If the topic has a schema, such a key or value is encoded instead, and may contain bytes, Decimals and UUIDs.
     """
 
     key: object
@@ -49,13 +52,13 @@ class Record:
     _read_partition: int | None = field(default=None, repr=False, compare=False)
     decoded_key: Any = field(default=None, hash=False)
     decoded_value: Any = field(default=None, hash=False)
-    """This needs `decode=True`. Integers are exact, and a number that a float would round is a Decimal."""
+    """It is set if the value has a schema. Integers are exact, and a number that a float would round is a Decimal."""
     key_schema: RecordSchema | None = None
     value_schema: RecordSchema | None = None
-    """With `decode=True`, the schema that the value names, if any."""
+    """The schema of the value, if any."""
     key_error: str | None = None
     value_error: str | None = None
-    """With `decode=True`, the reason why a value that seems to name a schema could not be decoded."""
+    """The reason why a value that seems to name a schema could not be decoded."""
 
     @property
     def headers(self) -> dict[str, str | None]:
@@ -71,13 +74,18 @@ class Record:
         return _text(self.value)
 
     def json(self) -> Any:
-        """Parses the value as JSON. Returns None for a tombstone."""
+        """Returns the decoded value if it has a schema, and otherwise parses it as JSON. A tombstone is None."""
+        place = f'The value at offset {self.offset} in partition {self.partition} of topic "{self.topic}"'
+        if self.value_error is not None:
+            raise invalid_argument(f"{place} is not decoded. {self.value_error}")
+        if self.value_schema is not None or self.decoded_value is not None:
+            return self.decoded_value
         try:
             return None if self.value is None else json.loads(self.value)
         except ValueError as error:
             raise invalid_argument(
-                f'The value at offset {self.offset} in partition {self.partition} of topic "{self.topic}" is not JSON: '
-                f"{(self.value or b'')[:_SHOWN_LENGTH_MAX]!r}. Read it with text(), or use its bytes in value."
+                f"{place} is not JSON: {(self.value or b'')[:_SHOWN_LENGTH_MAX]!r}. "
+                "Read it with text(), or use its bytes in value."
             ) from error
 
 
@@ -111,23 +119,25 @@ def encode_records(
 
 
 def _encode(subject: str, record: NewRecord | Record, with_schema: Sequence[str]) -> dict[str, Any]:
+    messages: dict[str, object] = {}
     if isinstance(record, Record):
         if record.transaction is not None:
             raise invalid_argument(
                 f"{subject} is from an {record.transaction} transaction, and writing it would commit it. "
                 "Leave it out, or replace its transaction with None."
             )
+        schemas = {"keySchema": record.key_schema, "valueSchema": record.value_schema}
+        messages = {name: {"message": each.message} for name, each in schemas.items() if each and each.message}
         record = _copy_of(subject, record, with_schema)
     if not isinstance(record, Mapping):
         raise invalid_argument(f"{subject} must be a dict, such as {_EXAMPLE}, not {type(record).__name__}.")
     # The broker reports unknown and missing fields.
-    fields: dict[str, Any] = dict(record)
+    fields: dict[str, Any] = {**record, **messages}
     for name in ("key", "value"):
         if name in with_schema and fields.get(name) is not None:
-            text = write_exact(fields[name], f"The {name} of {subject}")
-            fields.update({name: None, f"decoded{name.capitalize()}Json": text})
+            fields[f"decoded{name.capitalize()}Json"] = write_exact(fields.pop(name), f"The {name} of {subject}")
         elif name in fields:
-            fields.update(_content(f"The {name} of {subject}", name, fields.pop(name)))
+            fields.update(_key_or_value(f"The {name} of {subject}", name, fields.pop(name)))
     if fields.get("headers") is not None:
         fields["headers"] = _headers(subject, fields["headers"])
     if "timestamp" in fields:
@@ -142,7 +152,7 @@ def _copy_of(subject: str, record: Record, with_schema: Sequence[str]) -> NewRec
             return stored
         if (decoded := getattr(record, f"decoded_{name}")) is None:
             raise invalid_argument(
-                f"{subject} has no decoded_{name} to encode. Read it with decode=True, or leave out {name}_schema."
+                f"{subject} has no decoded_{name} to encode. Leave out {name}_schema to write its bytes."
             )
         return decoded
 
@@ -158,6 +168,19 @@ def _headers(subject: str, headers: object) -> list[dict[str, object]]:
     if not isinstance(pairs, list | tuple) or not all(isinstance(p, list | tuple) and len(p) == 2 for p in pairs):
         raise invalid_argument(f"The headers of {subject} must be a dict, or a list of (name, value) pairs.")
     return [{"name": name, **_content(f"The header {name!r} of {subject}", "value", value)} for name, value in pairs]
+
+
+def _key_or_value(subject: str, name: str, content: object) -> Mapping[str, object]:
+    """Only the broker knows whether the topic has a schema, so structured data gets a form for either case."""
+    if content is None or isinstance(content, str | bytes | bytearray | memoryview):
+        return _content(subject, name, content)
+    decoded = f"decoded{name.capitalize()}Json"
+    try:
+        text = to_json(content, subject)
+    except OttlaError as error:
+        reason = f"cannot be written as JSON: {error.__cause__}."
+        return {decoded: write_exact(content, subject), f"{name}Error": reason}
+    return {name: text, decoded: write_exact(content, subject)} if _LARGE_FLOAT.search(text) else {name: content}
 
 
 def _content(subject: str, name: str, content: object) -> dict[str, str | None]:

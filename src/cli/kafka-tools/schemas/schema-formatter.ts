@@ -106,7 +106,7 @@ async function decoderOf(api: RegistryApi, stored: StoredSchema, properties: Pro
   if (stored.type === 'PROTOBUF') {
     const { parsed, catalog } = await loadMessageTypes(api, stored);
     return ({ payload, messagePath }) => {
-      const { json, message } = parsed.decode(payload, messagePath);
+      const { json, message } = parsed.decode(payload, messagePath, { omitsUnknownFields: true });
       return protobufJson(treeOf(json), catalog.message(message!)!, isOn(properties, 'preserve.json.field.name'));
     };
   }

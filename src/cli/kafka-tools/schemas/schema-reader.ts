@@ -3,7 +3,7 @@
 import type { EncodedRecord } from '../../../toolkit/client/records/encoded-record.ts';
 import { problemOf } from '../../../toolkit/client/schemas/record-decoder.ts';
 import { RegistryApi } from '../../../toolkit/client/schemas/registry-api.ts';
-import type { StoredSchema } from '../../../toolkit/client/schemas/registry-entries.ts';
+import { refuseEncryption, type StoredSchema, schemaById } from '../../../toolkit/client/schemas/registry-entries.ts';
 import { idPrefix } from '../../../toolkit/client/schemas/schema-ids.ts';
 import { SchemaLoader } from '../../../toolkit/client/schemas/schema-loader.ts';
 import { parseExactJson, printExactJson } from '../../../toolkit/json/exact-json.ts';
@@ -93,6 +93,8 @@ async function fieldEncoder(settings: FieldSettings): Promise<FieldEncoder> {
           throw invalid(`The latest version of ${subject} cannot read the ${field}'s schema. ${reason.problem}`);
         schema = latest;
       }
+      // A new version inherits the rules of its subject.
+      refuseEncryption((await schemaById(new RegistryApi(settings.session), registered.id, subject)) ?? given);
       prefix = idPrefix(registered.id);
     }
     const { messagePath, payload } = encoded();

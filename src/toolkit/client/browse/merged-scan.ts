@@ -99,7 +99,7 @@ export async function scanPartitions(
       // Decoding a record may take long, whatever its size.
       if (count > 0 && overdueMs() >= 0) break;
       const record = scan.take();
-      const decoded = decode ? await runTimeSliced(decoder.steps(record), budget) : null;
+      const decoded = decode ? await runTimeSliced(decoder.shownSteps(record), budget) : null;
       resultBytes = await onRecord(decoded === null ? record : { ...record, ...decoded }, heldBytes);
       count++;
     } else {

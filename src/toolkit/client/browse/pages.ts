@@ -265,7 +265,7 @@ function collector(
 /** Returns the same record if it has no Avro times, or if their text would make it too long. */
 function* withTimes({ decoder }: TopicLog, record: RecordData): Steps<RecordData> {
   if (record.keySchema?.type !== 'AVRO' && record.valueSchema?.type !== 'AVRO') return record;
-  const fields = yield* decoder.steps(record, true);
+  const fields = yield* decoder.shownSteps(record, true);
   const isSame = (name: keyof typeof fields): boolean => fields[name] === record[name];
   if (isSame('decodedKeyJson') && isSame('decodedValueJson')) return record;
   return isSame('keyError') && isSame('valueError') ? { ...record, ...fields } : record;

@@ -7,7 +7,7 @@ import { TestkitError } from '../../public/errors.ts';
 import type { NewRecord, RecordData } from '../../public/records.ts';
 import type { ProduceOptions } from '../../public/schemas.ts';
 import { integer } from '../checked-input.ts';
-import { jsonTextOf } from '../schemas/javascript-values.ts';
+import { isPlainJson, jsonTextOf } from '../schemas/javascript-values.ts';
 
 /** A NewRecord whose content is bytes. */
 export interface EncodedRecord extends NewRecord {
@@ -15,7 +15,28 @@ export interface EncodedRecord extends NewRecord {
   readonly value: Buffer | null;
   readonly headers: RecordData['rawHeaders'];
   readonly timestamp?: Long;
+  /** These are absent for bytes. */
+  readonly keyInput?: Input | undefined;
+  readonly valueInput?: Input | undefined;
+  /** The topic of a line that a reader printed. */
+  readonly origin?: string;
 }
+
+/** How a key or value was given, from which `input-to-encode.ts` decides whether a schema encodes it. */
+export interface Input {
+  /** `typed` is text of a command, which may be JSON. `text` is a string, and `json` is any other JSON value. */
+  readonly form: 'typed' | 'text' | 'json' | 'decoded';
+  /** The JSON text for a schema, if that is not what is written without one. */
+  readonly json?: Buffer;
+  /** The Protobuf message as which it was read. */
+  readonly message?: string;
+  /** Says why it cannot be written without a schema, as the rest of a sentence that begins with the field. */
+  readonly needsSchema?: string;
+}
+
+export const TYPED: Input = { form: 'typed' };
+export const TEXT: Input = { form: 'text' };
+export const STRUCTURED: Input = { form: 'json' };
 
 /** The limit on the records of one call, and of one topic's seed. */
 export const RECORDS_MAX = 100_000;
@@ -34,6 +55,16 @@ export function newRecordsValidator(): v.GenericSchema {
 export function newRecordValidator(): v.GenericSchema {
   const content = 'A string is written as UTF-8, null as null, and anything else as JSON.';
   const described = (schema: v.GenericSchema, text: string) => v.pipe(schema, v.description(text));
+  const readWith = (field: string) =>
+    v.optional(
+      described(
+        v.object(
+          { message: v.optional(v.string()) },
+          'is an option of the call, unless it comes from a decoded record',
+        ),
+        `The ${field}Schema of a decoded record, whose Protobuf message is kept.`,
+      ),
+    );
   return v.strictObject(
     {
       key: v.optional(described(v.unknown(), content)),
@@ -53,6 +84,8 @@ export function newRecordValidator(): v.GenericSchema {
           'Milliseconds since the epoch. Defaults to the current time.',
         ),
       ),
+      keySchema: readWith('key'),
+      valueSchema: readWith('value'),
     },
     'must be an object, such as { key: "a", value: "text" }',
   );
@@ -93,28 +126,70 @@ export function encodeRecord(record: NewRecord, index: number, subject?: string)
   };
 }
 
-/** Like `encodeRecord`, but a key or value that has a schema becomes the JSON text that `RecordEncoder` takes. */
+/** Like `encodeRecord`, but also describes the key and the value for `RecordEncoder`. */
 export function recordForSchemas(
   record: NewRecord,
   index: number,
-  { keySchema, valueSchema }: ProduceOptions,
+  options: ProduceOptions,
   subject?: string,
 ): EncodedRecord {
-  if (keySchema === undefined && valueSchema === undefined) return encodeRecord(record, index, subject);
-  const textOf = (field: 'key' | 'value'): string | null => {
-    const text = jsonTextOf(record[field], `${subject === undefined ? '' : `${subject}: `}records[${index}].${field}`);
-    return text === 'null' ? null : text;
-  };
-  const key = keySchema === undefined ? record.key : textOf('key');
-  const value = valueSchema === undefined ? record.value : textOf('value');
-  return encodeRecord({ ...record, key, value }, index, subject);
+  const [key, keyInput] = contentOf(record, 'key', options, { subject, index });
+  const [value, valueInput] = contentOf(record, 'value', options, { subject, index });
+  return { ...encodeRecord({ ...record, key, value }, index, subject), keyInput, valueInput };
 }
 
-function bytesOf(
-  content: unknown,
-  place: { subject: string | undefined; index: number },
-  field: string,
-): Buffer | null {
+interface Place {
+  readonly subject: string | undefined;
+  readonly index: number;
+}
+
+/** A program does not know whether the topic has a schema, so a value gets a form for either case. */
+function contentOf(
+  record: NewRecord,
+  field: 'key' | 'value',
+  options: ProduceOptions,
+  place: Place,
+): [Buffer | null, Input?] {
+  const content = record[field];
+  const message = record[`${field}Schema`]?.message;
+  const withMessage = (input: Input): Input => (message === undefined ? input : { ...input, message });
+  const tagged = (): Buffer => Buffer.from(jsonTextOf(content, nameOf(place, field)));
+  if (options[`${field}Schema`] !== undefined) {
+    const json = tagged();
+    return json.toString('latin1', 0, 4) === 'null' ? [null] : [json, withMessage({ form: 'decoded' })];
+  }
+
+  if (typeof content === 'string') return [bytesOf(content, place, field), TEXT];
+  if (content === null || content === undefined || isBytes(content)) return [bytesOf(content, place, field)];
+  if (isPlainJson(content)) return [bytesOf(content, place, field), withMessage(STRUCTURED)];
+
+  // JSON.stringify refuses a Map, and a schema refuses a function, which JSON.stringify omits.
+  const json = orError(tagged);
+  if (json instanceof TestkitError) return [bytesOf(content, place, field), withMessage(STRUCTURED)];
+  const plain = orError(() => bytesOf(content, place, field));
+  if (!(plain instanceof TestkitError)) return [plain, withMessage({ form: 'decoded', json })];
+  const needsSchema = `cannot be written as JSON: ${errorMessage(plain.cause)}`;
+  return [json, withMessage({ form: 'decoded', needsSchema })];
+}
+
+function orError<Result>(convert: () => Result): Result | TestkitError {
+  try {
+    return convert();
+  } catch (error) {
+    if (error instanceof TestkitError) return error;
+    throw error;
+  }
+}
+
+function nameOf({ subject, index }: Place, field: string): string {
+  return `${subject === undefined ? '' : `${subject}: `}records[${index}].${field}`;
+}
+
+function isBytes(content: unknown): boolean {
+  return ArrayBuffer.isView(content) || typeTag(content) === 'ArrayBuffer';
+}
+
+function bytesOf(content: unknown, place: Place, field: string): Buffer | null {
   if (content === null || content === undefined) return null;
   if (Buffer.isBuffer(content)) return content;
   if (ArrayBuffer.isView(content)) return Buffer.from(content.buffer, content.byteOffset, content.byteLength);
@@ -124,9 +199,8 @@ function bytesOf(
     if (!LONE_SURROGATE.test(content)) return Buffer.from(content);
     throw new TypeError('it has a lone surrogate, which has no UTF-8 form.');
   } catch (cause) {
-    const prefix = place.subject === undefined ? '' : `${place.subject}: `;
     const form = typeof content === 'string' ? 'text' : 'JSON';
-    const message = `${prefix}records[${place.index}].${field} cannot be written as ${form}: ${errorMessage(cause)}`;
+    const message = `${nameOf(place, field)} cannot be written as ${form}: ${errorMessage(cause)}`;
     throw new TestkitError('OTTLA_INVALID_ARGUMENT', message, { cause });
   }
 }

@@ -1,6 +1,7 @@
 /** The `records` operation: reads what a topic holds, and waits for more if the caller expects more. */
 
 import { pause } from '../../../base/abortable-waits.ts';
+import { errorMessage } from '../../../base/error-text.ts';
 import { counted, quoted } from '../../../base/phrases.ts';
 import { runTimeSliced, type Steps } from '../../../base/steps.ts';
 import { timeSlices } from '../../../base/time-slices.ts';
@@ -8,6 +9,7 @@ import { TestkitError } from '../../public/errors.ts';
 import type { FilterFailures } from '../../public/filters.ts';
 import type { Input } from '../../public/operations.ts';
 import type { RecordData } from '../../public/records.ts';
+import type { DecodedFields } from '../../public/schemas.ts';
 import { locate, logRanges } from '../admin/log-offsets.ts';
 import { partitionName } from '../admin/phrases.ts';
 import { PollTimeoutError } from '../admin/polling.ts';
@@ -15,8 +17,8 @@ import type { ClientSession } from '../client-session.ts';
 import { failuresSentence } from '../filter/failures.ts';
 import { RecordMatcher } from '../filter/record-matcher.ts';
 import { isRetriable, requestError } from '../request-errors.ts';
+import { checkPlainSchemas } from '../schemas/field-schemas.ts';
 import { decodedLength, RecordDecoder } from '../schemas/record-decoder.ts';
-import { checkPlainSchemas } from '../schemas/record-encoder.ts';
 import { defaultWaitMs, WAIT_DEFAULT_MS } from '../wait-timeouts.ts';
 import { recordSize } from './fetched-batches.ts';
 import { awaitMarkers } from './pending-markers.ts';
@@ -36,12 +38,16 @@ interface Sink {
   add(records: readonly RecordData[], reader: Reader): Iterable<number>;
 }
 
-export async function readTopic(session: ClientSession, given: Query): Promise<RecordData[]> {
-  const query = { ...given, decode: given.decode ?? given.schemaIdIn === 'none' };
+export async function readTopic(
+  session: ClientSession,
+  given: Query,
+  { decodesByDefault = false } = {},
+): Promise<RecordData[]> {
+  const query = { ...given, decode: given.decode ?? (decodesByDefault || given.schemaIdIn === 'none') };
   assertCounts(query);
   await checkPlainSchemas(session, query.topic, query);
   const collection = await readInto(session, query, () => new RecordCollection(query.max));
-  return query.decode === true ? decodedRecords(session, collection, query) : collection.records();
+  return query.decode === true ? decodedRecords(session, collection, given) : collection.records();
 }
 
 /** Waits like `readTopic`, but keeps no records, and stops reading as soon as it has seen enough. */
@@ -160,9 +166,16 @@ async function decodedRecords(
   const decoder = new RecordDecoder(session, query);
   function* decodeAll(): Steps<RecordData[]> {
     const records: RecordData[] = [];
+    let excess: DecodedFields | null = null;
     for (const record of collection.records()) {
-      const decoded = yield* decoder.steps(record);
-      collection.addDecodedText(record.topic, decodedLength(decoded));
+      let decoded = yield* decoder.steps(record);
+      try {
+        if (excess === null) collection.addDecodedText(record.topic, decodedLength(decoded));
+      } catch (error) {
+        if (query.decode === true) throw error;
+        excess = { valueError: errorMessage(error) };
+      }
+      if (excess !== null) decoded = decoded.valueSchema === undefined ? {} : excess;
       session.onResultBytes?.(collection.memoryBytes);
       records.push(Object.assign(record, decoded));
       yield;

@@ -14,8 +14,8 @@
  * - Input may also be the JSON that kcat or rpk prints.
  * - A decoded record also has `valueSchema`, and either `decodedValue` or `valueError`, and the same for its key. With the
  *   encoding `base64`, it has the text of the decoded value in `decodedValueJson`.
- * - If the records are produced with a schema, `value` is any JSON value to encode. A decoded value takes its place, so
- *   that decoded records can be edited and written again. Without a schema, the decoded fields are ignored.
+ * - A schema encodes the decoded value in place of `value`, so that decoded records can be edited and written again.
+ *   Without a schema, it is ignored, and a record that has nothing else is refused, with the reason in `valueError`.
  *
  * This file parses the form, and `record-to-json.ts` writes it. Both work on source text, because a parsed value would
  * already have lost the digits of an integer beyond 2^53. A parsed record may share its memory with the text.
@@ -36,14 +36,16 @@ import { JsonLimitError, JsonReader, JsonSyntaxError, OPEN_ARRAY, OPEN_OBJECT } 
 import { uncommittedProblem } from '../../public/copied-record.ts';
 import { TestkitError } from '../../public/errors.ts';
 import type { RecordData } from '../../public/records.ts';
-import type { DecodedFields, ProduceOptions } from '../../public/schemas.ts';
+import type { DecodedFields } from '../../public/schemas.ts';
 import { fieldSuggestion } from '../checked-input.ts';
 import {
   type EncodedRecord,
+  type Input,
   isTimestamp,
   NO_HEADERS,
   PARTITION_MAX,
   RECORDS_MAX,
+  STRUCTURED,
   TIMESTAMP_RULE,
 } from './encoded-record.ts';
 import { DEPTH_MAX } from './record-to-json.ts';
@@ -58,6 +60,8 @@ export const HEADERS_MAX = { record: 50_000, array: 500_000 } as const;
 const FIELDS_MAX = 100;
 /** No valid number or field name is longer, and an error message shows less. */
 const SHORT_BYTES_MAX = 512;
+/** A record's `valueSchema` is parsed without a pause. */
+const SCHEMA_BYTES_MAX = 64 * 1024;
 const CONTENT_FIELDS = ['key', 'value', 'headers', 'partition', 'timestamp', 'keyBase64', 'valueBase64'];
 const ORIGIN_FIELDS = ['topic', 'offset', 'transaction'];
 const DECODED_NAMES = { key: 'decodedKey', value: 'decodedValue' } as const;
@@ -67,15 +71,10 @@ const NULL = Buffer.from('null');
 
 /**
  * Parses one record to produce. The message of the TestkitError begins with `subject`, such as "line 3". With
- * `keepsPartition`, the partition also applies to a record that has an offset. A key or value that has a schema in
- * `schemas` becomes the JSON text that `RecordEncoder` takes.
+ * `keepsPartition`, the partition also applies to a record that has an offset.
  */
-export function newRecordFromJson(
-  text: string,
-  subject: string,
-  { keepsPartition = false, schemas = {} }: { keepsPartition?: boolean; schemas?: ProduceOptions } = {},
-): EncodedRecord {
-  const parser = new RecordParser(Buffer.from(text), subject, { schemas });
+export function newRecordFromJson(text: string, subject: string, { keepsPartition = false } = {}): EncodedRecord {
+  const parser = new RecordParser(Buffer.from(text), subject);
   return runToCompletion(parser.whole(parser.newRecord(keepsPartition)));
 }
 
@@ -84,9 +83,8 @@ export function newRecordsFromJson(
   text: string,
   subject: string,
   onRecord?: (record: EncodedRecord) => void,
-  schemas: ProduceOptions = {},
 ): EncodedRecord[] {
-  return runToCompletion(newRecordsInSteps(Buffer.from(text), subject, onRecord, schemas));
+  return runToCompletion(newRecordsInSteps(Buffer.from(text), subject, onRecord));
 }
 
 /** Like `newRecordsFromJson`, for valid UTF-8. `onRecord` may throw to end the parsing. */
@@ -94,15 +92,14 @@ export function newRecordsInSteps(
   bytes: Buffer,
   subject: string,
   onRecord?: (record: EncodedRecord) => void,
-  schemas: ProduceOptions = {},
 ): Steps<EncodedRecord[]> {
-  const parser = new RecordParser(bytes, subject, { schemas });
+  const parser = new RecordParser(bytes, subject);
   return parser.whole(parser.newRecords(onRecord));
 }
 
 /** Parses a result of `recordToJson`. A stored record may have any number of headers. */
 export function recordFromJson(bytes: Buffer, subject: string): RecordData {
-  const parser = new RecordParser(bytes, subject, { headersMax: Number.POSITIVE_INFINITY });
+  const parser = new RecordParser(bytes, subject, Number.POSITIVE_INFINITY);
   return runToCompletion(parser.whole(parser.storedRecord()));
 }
 
@@ -110,15 +107,13 @@ class RecordParser {
   readonly #reader: JsonReader;
   readonly #subject: string;
   readonly #headersMax: number;
-  readonly #schemas: ProduceOptions;
   /** The index of the current record, if it is in an array. */
   #index: number | null = null;
 
-  constructor(bytes: Buffer, subject: string, options: { headersMax?: number; schemas?: ProduceOptions }) {
+  constructor(bytes: Buffer, subject: string, headersMax: number = HEADERS_MAX.record) {
     this.#reader = new JsonReader(bytes, { depthMax: DEPTH_MAX });
     this.#subject = subject;
-    this.#headersMax = options.headersMax ?? HEADERS_MAX.record;
-    this.#schemas = options.schemas ?? {};
+    this.#headersMax = headersMax;
   }
 
   /** Runs the steps that parse the whole text, and turns the reader's errors into a TestkitError. */
@@ -160,18 +155,23 @@ class RecordParser {
 
   *newRecord(keepsPartition = false): Steps<EncodedRecord> {
     const { fields, headers } = yield* this.#record();
-    if (fields.has('payload') && fields.has('offset') && !hasValue(fields)) renameKcatFields(fields, this.#schemas);
+    const isKcat = fields.has('payload') && fields.has('offset') && !hasValue(fields);
+    const decodedByKcat = isKcat ? renameKcatFields(fields) : [];
     this.#assertKnown(fields);
     const transaction = transactionOf(fields);
     if (transaction !== null) throw this.#invalid(uncommittedProblem(transaction));
-    const { keySchema, valueSchema } = this.#schemas;
-    if (!hasValue(fields)) throw this.#invalid('"value" is required. Use null for a tombstone.');
+    const [key, keyInput] = yield* this.#given(fields, 'key', decodedByKcat);
+    const [value, valueInput] = yield* this.#given(fields, 'value', decodedByKcat);
+    if (value === null && !hasValue(fields)) throw this.#invalid('"value" is required. Use null for a tombstone.');
     const partition = fields.has('offset') && !keepsPartition ? NULL : (fields.get('partition') ?? NULL);
     const timestamp = fields.get('timestamp') ?? NULL;
     return {
-      key: yield* keySchema === undefined ? this.#content(fields, 'key') : this.#jsonText(fields, 'key'),
-      value: yield* valueSchema === undefined ? this.#content(fields, 'value') : this.#jsonText(fields, 'value'),
+      key,
+      value,
       headers,
+      keyInput,
+      valueInput,
+      ...(fields.has('offset') && { origin: yield* topicOf(fields) }),
       ...(isNull(partition) ? {} : { partition: this.#partition(partition) }),
       ...(isNull(timestamp) ? {} : { timestamp: this.#timestamp(timestamp) }),
     };
@@ -182,7 +182,7 @@ class RecordParser {
     const timestamp = this.#timestamp(fields.get('timestamp') ?? Buffer.from('-1'));
     const transaction = transactionOf(fields);
     return {
-      topic: yield* textOfLiteral(fields.get('topic') ?? Buffer.from('""')),
+      topic: yield* topicOf(fields),
       partition: Number(fields.get('partition')?.toString()),
       offset: Number(fields.get('offset')?.toString()),
       timestamp: Number(timestamp),
@@ -281,25 +281,34 @@ class RecordParser {
     return bytes;
   }
 
-  *#jsonText(fields: Fields, name: 'key' | 'value'): Steps<Buffer | null> {
+  *#given(fields: Fields, name: 'key' | 'value', decodedByKcat: readonly string[]): Steps<[Buffer | null, Input?]> {
+    const bytes = yield* this.#content(fields, name);
+    const source = fields.get(name);
     const literal = fields.get(`${DECODED_NAMES[name]}Json`);
-    if (literal?.[0] === QUOTE) return yield* bytesOfLiteral(literal);
-    const decoded = fields.get(DECODED_NAMES[name]);
-    if (decoded !== undefined) return decoded;
-    if (!isNull(fields.get(`${name}Base64`) ?? NULL)) {
-      throw this.#invalid(
-        `"${name}Base64" cannot be encoded with a schema or a format. Put the JSON value in "${name}".`,
-      );
+    const json = literal?.[0] === QUOTE ? yield* bytesOfLiteral(literal) : fields.get(DECODED_NAMES[name]);
+    const message = messageIn(fields.get(`${name}Schema`));
+    const given = (input: Input, content = bytes): [Buffer | null, Input] => [
+      content,
+      message === undefined ? input : { ...input, message },
+    ];
+
+    if (json !== undefined) {
+      if (source !== undefined || fields.has(`${name}Base64`)) return given({ form: 'decoded', json });
+      const reason = fields.get(`${name}Error`);
+      const needsSchema = reason?.[0] === QUOTE ? yield* textOfLiteral(reason) : 'is given only in decoded form.';
+      return given({ form: 'decoded', needsSchema }, json);
     }
-    const source = fields.get(name) ?? NULL;
-    return isNull(source) ? null : source;
+    if (source === undefined || bytes === null) return [bytes];
+    if (decodedByKcat.includes(name))
+      return given({ form: 'decoded', json: source, needsSchema: 'was decoded by kcat.' });
+    return given(source[0] === QUOTE ? { form: 'text', json: source } : STRUCTURED);
   }
 
   #assertKnown(fields: Fields): void {
     for (const name of fields.keys()) {
       if (CONTENT_FIELDS.includes(name) || ORIGIN_FIELDS.includes(name)) continue;
-      // Without an offset, "valueSchema" is more likely a misplaced option than a part of a record that was read.
-      if (DECODED_FIELD.test(name) && (fields.has('offset') || !name.endsWith('Schema'))) continue;
+      // A "valueSchema" that is no object is a misplaced option.
+      if (DECODED_FIELD.test(name) && !(name.endsWith('Schema') && isScalar(fields.get(name)!))) continue;
       const advice = hasValue(fields) ? '' : ` Put the record's data in "value", as in ${EXAMPLE}.`;
       throw this.#invalid(`a record has no field ${quoted(name)}.${fieldSuggestion(name, CONTENT_FIELDS)}${advice}`);
     }
@@ -331,13 +340,15 @@ class RecordParser {
   }
 }
 
-/** The fields that report an error or an unused schema stay, so that a record without its stored bytes is refused. */
-function renameKcatFields(fields: Fields, { keySchema, valueSchema }: ProduceOptions): void {
+/**
+ * Returns the fields that kcat has decoded. Those that report an error stay, so that a record without its stored bytes
+ * is refused.
+ */
+function renameKcatFields(fields: Fields): string[] {
   fields.set('value', fields.get('payload')!);
   if (!fields.has('timestamp')) fields.set('timestamp', fields.get('ts') ?? NULL);
   for (const name of ['payload', 'ts', 'tstype', 'broker']) fields.delete(name);
-  if (keySchema !== undefined) fields.delete('key_schema_id');
-  if (valueSchema !== undefined) fields.delete('value_schema_id');
+  return ['key', 'value'].filter((name) => fields.delete(`${name}_schema_id`));
 }
 
 function decodedFieldsOf(fields: Fields): DecodedFields {
@@ -353,6 +364,21 @@ function transactionOf(fields: Fields): 'aborted' | 'open' | null {
   const source = fields.get('transaction') ?? NULL;
   if (isNull(source)) return null;
   return source.toString() === '"open"' ? 'open' : 'aborted';
+}
+
+function* topicOf(fields: Fields): Steps<string> {
+  const literal = fields.get('topic');
+  return literal?.[0] === QUOTE ? yield* textOfLiteral(literal) : '';
+}
+
+function messageIn(schema: Buffer | undefined): string | undefined {
+  if (schema?.[0] !== OPEN_OBJECT || schema.length > SCHEMA_BYTES_MAX) return undefined;
+  const { message } = JSON.parse(schema.toString());
+  return typeof message === 'string' ? message : undefined;
+}
+
+function isScalar(source: Buffer): boolean {
+  return source[0] !== OPEN_OBJECT && !isNull(source);
 }
 
 function hasValue(fields: Fields): boolean {

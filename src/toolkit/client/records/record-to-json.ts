@@ -9,7 +9,6 @@ import { BYTES_PER_STEP, hasLineBreak, withoutWhitespace } from '../../json/json
 import { assertJson, JsonLimitError, JsonSyntaxError } from '../../json/json-reader.ts';
 import { type JsonOutput, writeBase64, writeString, writeText } from '../../json/json-writer.ts';
 import type { RecordData, RecordEncoding } from '../../public/records.ts';
-import type { ProduceOptions } from '../../public/schemas.ts';
 import type { EncodedRecord } from './encoded-record.ts';
 
 type Headers = RecordData['rawHeaders'];
@@ -29,7 +28,7 @@ export function* writeRecord(record: RecordData, output: JsonOutput, encoding?: 
   yield* writeString(topic, output);
   output.text += `,"partition":${partition},"offset":${offset},"timestamp":${record.exactTimestamp ?? record.timestamp},`;
   const isFixed = encoding === 'base64';
-  yield* isFixed ? writeBase64Content(record, output) : writeContent(record, record.rawHeaders, output);
+  yield* isFixed ? writeBase64Content(record, output) : writeContent(record, output);
   if (isFixed || transaction !== undefined) output.text += `,"transaction":${JSON.stringify(transaction ?? null)}`;
   if ((record.decodedKeyJson ?? record.keyError) !== undefined) yield* writeDecoded('key', record, output, isFixed);
   if ((record.decodedValueJson ?? record.valueError) !== undefined)
@@ -52,25 +51,42 @@ function* writeDecoded(field: 'key' | 'value', record: RecordData, output: JsonO
   else yield* writeText(/[\r\n]/.test(json) ? yield* withoutWhitespace(Buffer.from(json)) : json, output);
 }
 
-/** A key or value that has a schema in `options` must be JSON text, which is written as it is. */
-export function newRecordToJson(record: EncodedRecord, options: ProduceOptions = {}): string {
+/** The parser finds the same bytes and the same `Input` in the result. */
+export function newRecordToJson(record: EncodedRecord): string {
   const output = { text: '' };
-  runToCompletion(writeContent(record, record.headers, output, options));
+  runToCompletion(writeNewContent('key', record, output));
+  runToCompletion(writeNewContent('value', record, output));
+  runToCompletion(writeHeadersMember(record.headers, output));
   const partition = record.partition === undefined ? '' : `,"partition":${record.partition}`;
   const timestamp = record.timestamp === undefined ? '' : `,"timestamp":${record.timestamp}`;
   return `{${output.text}${partition}${timestamp}}`;
 }
 
-function* writeContent(
-  { key, value }: Pick<RecordData, 'key' | 'value'>,
-  headers: Headers,
-  output: JsonOutput,
-  options?: ProduceOptions,
-): Steps<void> {
-  yield* writeMember('key', key, output, options?.keySchema === undefined ? writeDocumentOrString : writeText);
+function* writeNewContent(field: 'key' | 'value', record: EncodedRecord, output: JsonOutput): Steps<void> {
+  const [bytes, input] = [record[field], record[`${field}Input`]];
+  const decodedName = field === 'key' ? 'decodedKey' : 'decodedValue';
+  if (bytes === null || input === undefined) yield* writeBase64Member(`"${field}Base64":`, bytes, output);
+  else if (input.form === 'text') yield* writeMember(field, bytes, output, writeString);
+  else if (input.form === 'json') yield* writeMember(field, bytes, output, writeText);
+  else {
+    if (input.json !== undefined) output.text += `"${field}":${JSON.stringify(bytes.toString())},`;
+    yield* writeMember(decodedName, input.json ?? bytes, output, writeText);
+  }
+  if (input?.needsSchema !== undefined) output.text += `,"${field}Error":${JSON.stringify(input.needsSchema)}`;
+  if (input?.message !== undefined) output.text += `,"${field}Schema":${JSON.stringify({ message: input.message })}`;
   output.text += ',';
-  yield* writeMember('value', value, output, options?.valueSchema === undefined ? writeDocumentOrString : writeText);
-  output.text += ',"headers":';
+}
+
+function* writeContent({ key, value, rawHeaders }: RecordData, output: JsonOutput): Steps<void> {
+  yield* writeMember('key', key, output, writeDocumentOrString);
+  output.text += ',';
+  yield* writeMember('value', value, output, writeDocumentOrString);
+  output.text += ',';
+  yield* writeHeadersMember(rawHeaders, output);
+}
+
+function* writeHeadersMember(headers: Headers, output: JsonOutput): Steps<void> {
+  output.text += '"headers":';
   if (headers.length === 0) output.text += '{}';
   else yield* writeHeaders(headers, output);
 }

@@ -32,6 +32,15 @@ export function jsonTextOf(value: unknown, name: string, { isTagged = true } = {
   }
 }
 
+/** Whether JSON.stringify gives the same text as `jsonTextOf`, which is much slower. */
+export function isPlainJson(value: unknown, depth = 0): boolean {
+  if (typeof value === 'number') return Math.abs(value) <= Number.MAX_SAFE_INTEGER && !Object.is(value, -0);
+  if (typeof value !== 'object') return typeof value === 'string' || typeof value === 'boolean' || value === undefined;
+  if (value === null) return true;
+  const isPlain = Array.isArray(value) || Object.getPrototypeOf(value) === Object.prototype;
+  return isPlain && depth < DEPTH_MAX && Object.values(value).every((item) => isPlainJson(item, depth + 1));
+}
+
 /** Replaces the tags. JSON has no bytes, so a JSON schema gets them in base64. Throws a ValueError. */
 export function untagged(type: SchemaType, value: Json, path: Path = []): Json {
   if (!Array.isArray(value) && !(value instanceof Map)) return value;

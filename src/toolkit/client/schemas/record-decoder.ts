@@ -2,7 +2,7 @@
  * Decodes the keys and values that name a schema, and those of internal topics. Whatever keeps one from being decoded is
  * a result, and not an error.
  */
-import { shortened } from '../../../base/phrases.ts';
+import { quoted, shortened } from '../../../base/phrases.ts';
 import { printable } from '../../../base/printable.ts';
 import { runTimeSliced, type SliceBudget, type Steps } from '../../../base/steps.ts';
 import { timeSlices } from '../../../base/time-slices.ts';
@@ -15,6 +15,7 @@ import { type FoundSchema, RecordSchemas } from './record-schemas.ts';
 import { LookupNeeded, RegisteredMessages } from './registered-messages.ts';
 import { framedPayload, ID_HEADERS, type RecordField } from './schema-ids.ts';
 import { type MappingSession, topicMapping } from './topic-mapping.ts';
+import { fieldsNeedingIds, lacksSchemaId } from './unused-subjects.ts';
 
 interface Payload {
   readonly schema: number | string;
@@ -31,7 +32,7 @@ interface Decoded {
   readonly error?: string;
 }
 
-const REASON_LENGTH_MAX = 500;
+export const REASON_LENGTH_MAX = 500;
 /** A reader that follows a topic must learn of new types and new versions. */
 const MESSAGES_MEMORY_MS = 10_000;
 
@@ -41,6 +42,7 @@ export class RecordDecoder {
   readonly #session: MappingSession;
   readonly #given: PlainSchemas;
   readonly #mappings = new Map<string, PlainSchemas>();
+  readonly #fieldsNeedingIds = new Map<string, readonly RecordField[]>();
   #messages: RegisteredMessages | undefined;
   #messagesExpiryMs = Number.POSITIVE_INFINITY;
   #otherLookupsMs = 0;
@@ -62,7 +64,7 @@ export class RecordDecoder {
   /** Rejects only if the session has ended, or the topic's settings cannot be requested. */
   async decode(record: RecordContent): Promise<DecodedFields> {
     if (this.#budget.isSpent()) await this.#budget.nextIteration();
-    return runTimeSliced(this.steps(record), this.#budget);
+    return runTimeSliced(this.shownSteps(record), this.#budget);
   }
 
   /** Returns a budget that also pauses steps until the schema that they need has been looked up. */
@@ -73,7 +75,7 @@ export class RecordDecoder {
     };
   }
 
-  /** Like `decode`, but without a promise for each record. The steps need a budget from `withLookups`. */
+  /** Decodes without a promise for each record. The steps need a budget from `withLookups`. */
   *steps(record: RecordContent, formatTimes = false): Steps<DecodedFields> {
     if (isInternalTopic(record.topic)) return yield* decodeInternalRecord(record);
     const fields: { -readonly [Name in keyof DecodedFields]: DecodedFields[Name] } = {};
@@ -85,6 +87,25 @@ export class RecordDecoder {
     if (value?.schema !== undefined) fields.valueSchema = value.schema;
     if (value?.json !== undefined) fields.decodedValueJson = value.json;
     if (value?.error !== undefined) fields.valueError = value.error;
+    return fields;
+  }
+
+  /** Like `steps`, for a person, who also needs to see data that lacks an id although the topic has a subject. */
+  *shownSteps(record: RecordContent, formatTimes = false): Steps<DecodedFields> {
+    const { topic, rawHeaders } = record;
+    let fields = yield* this.steps(record, formatTimes);
+    for (const field of isInternalTopic(topic) ? [] : (['key', 'value'] as const)) {
+      if (fields[`${field}Schema`] !== undefined || !lacksSchemaId(field, record[field], rawHeaders)) continue;
+      while (!this.#fieldsNeedingIds.has(topic)) {
+        this.#startLookup(async () => {
+          this.#fieldsNeedingIds.set(topic, await fieldsNeedingIds(this.#session, topic));
+        });
+        yield;
+      }
+      if (!this.#fieldsNeedingIds.get(topic)!.includes(field)) continue;
+      const error = `It has no schema id, although the subject ${quoted(`${topic}-${field}`)} exists.`;
+      fields = { [`${field}Error`]: error, ...fields };
+    }
     return fields;
   }
 

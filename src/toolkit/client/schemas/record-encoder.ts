@@ -1,97 +1,97 @@
 /** Encodes the keys and values of new records with registered schemas. */
 
 import { isUtf8 } from 'node:buffer';
-import { quoted } from '../../../base/phrases.ts';
+import { quoted, shortened } from '../../../base/phrases.ts';
 import { printable } from '../../../base/printable.ts';
 import { runToCompletion } from '../../../base/steps.ts';
 import { timeSlices } from '../../../base/time-slices.ts';
 import { type Json, parseExactJson } from '../../json/exact-json.ts';
 import { assertJson, JsonLimitError, JsonSyntaxError } from '../../json/json-reader.ts';
 import { invalid, TestkitError } from '../../public/errors.ts';
-import type { PlainSchemas, ProduceOptions } from '../../public/schemas.ts';
+import type { ProduceOptions } from '../../public/schemas.ts';
 import {
   DECODED_LENGTH_MAX,
   DEPTH_MAX,
   type EncodedValue,
-  type MessageFinder,
-  type ParsedSchema,
   SchemaError,
   ValueError,
 } from '../../schema-formats/parsed-schema.ts';
 import type { EncodedRecord } from '../records/encoded-record.ts';
 import type { TopicRecords } from '../records/producer.ts';
+import { type FieldSchema, fieldSchemas, type SchemaChoice } from './field-schemas.ts';
+import { ForeignIds } from './foreign-ids.ts';
+import { jsonForNamed, jsonForTopic } from './input-to-encode.ts';
 import { TAG_PREFIX, untagged } from './javascript-values.ts';
-import { problemOf } from './record-decoder.ts';
-import { afterLookups, RegisteredMessages } from './registered-messages.ts';
+import { problemOf, REASON_LENGTH_MAX } from './record-decoder.ts';
+import { afterLookups } from './registered-messages.ts';
 import { RegistryApi } from './registry-api.ts';
-import { type StoredSchema, schemaById, subjectVersion } from './registry-entries.ts';
-import { guidPrefix, ID_HEADERS, idPrefix, type RecordField } from './schema-ids.ts';
-import { SchemaLoader } from './schema-loader.ts';
-import { type MappingSession, topicMapping } from './topic-mapping.ts';
+import { refuseEncryption } from './registry-entries.ts';
+import { carriedId, ID_HEADERS, type RecordField } from './schema-ids.ts';
+import type { MappingSession } from './topic-mapping.ts';
 
 /** One key or value is parsed and encoded without a pause, and a parsed value takes far more memory than its text. */
 export const JSON_VALUES_MAX = 250_000;
 /** A schema's defaults can turn `{}` into a large payload, so the size of the input does not bound that of the result. */
 export const ENCODED_BYTES_MAX = 128 * 1024 * 1024;
 
-interface FieldSchema {
-  readonly field: RecordField;
-  readonly parsed: ParsedSchema;
-  readonly message: string | undefined;
-  readonly findMessage: MessageFinder;
-  /** Such as `schema 5 of subject "orders-value"`. */
-  readonly name: string;
-  readonly prefix: Buffer;
-  readonly idIn: NonNullable<ProduceOptions['schemaIdIn']>;
+/** How a front end applies the topic's own schemas. */
+export interface Writer extends SchemaChoice {
+  /** Text that is not for a string schema stays as it is, so that a program can write a poison record. */
+  readonly keepsText?: boolean;
+  /** The records whose schema ids must not be those of another topic. The default is those that were read from one. */
+  readonly checksIds?: 'all' | 'none';
+  /** A sentence that says what to do about such an id. */
+  readonly idRemedy?: string;
 }
 
+export const PROGRAM_WRITER = { keepsText: true, bypass: 'To write it unencoded, pass it as bytes.' } as const;
+
+const FIELDS = ['key', 'value'] as const;
+const ID_REMEDY = 'Save the records with "ottla consume --json --decode". If the id is right, remove their "offset".';
+
 export class RecordEncoder {
+  readonly #topic: string;
   readonly #schemas: readonly FieldSchema[];
+  readonly #writer: Writer;
+  readonly #foreignIds: ForeignIds;
 
-  private constructor(schemas: readonly FieldSchema[]) {
+  private constructor(session: MappingSession, topic: string, schemas: readonly FieldSchema[], writer: Writer) {
+    this.#topic = topic;
     this.#schemas = schemas;
+    this.#writer = writer;
+    this.#foreignIds = new ForeignIds(new RegistryApi(session), topic);
   }
 
-  /** Looks up the schemas. Without any, the encoder calls no registry and returns every record as it is. */
-  static async create(session: MappingSession, topic: string, options: ProduceOptions): Promise<RecordEncoder> {
-    const api = new RegistryApi(session);
-    const loader = new SchemaLoader(api);
-    const messages = new RegisteredMessages(session);
-    const schemas: FieldSchema[] = [];
-    const hasSchema = (options.keySchema ?? options.valueSchema) !== undefined;
-    if (!hasSchema && options.schemaIdIn === 'none') throw invalid('schemaIdIn requires keySchema or valueSchema.');
-    const mapping = hasSchema ? await topicMapping(session, topic) : {};
-    for (const field of ['key', 'value'] as const) {
-      if (options[`${field}Schema`] !== undefined)
-        schemas.push(await schemaOf({ api, loader, messages, topic, field }, options, mapping));
-      else if (options[`${field}Message`] !== undefined) throw invalid(`${field}Message requires ${field}Schema.`);
-    }
-    return new RecordEncoder(schemas);
+  static async create(
+    session: MappingSession,
+    topic: string,
+    options: ProduceOptions,
+    writer: Writer,
+  ): Promise<RecordEncoder> {
+    return new RecordEncoder(session, topic, await fieldSchemas(session, topic, options, writer), writer);
   }
 
-  /** Throws if a schema lacks the message that was named, which `encode` reports only once there is a record. */
-  checkMessages(): void {
-    for (const { field, parsed, message } of this.#schemas) {
-      try {
-        // Only the lookup of the message can fail here.
-        if (message !== undefined) parsed.example(message);
-      } catch (cause) {
-        throw cause instanceof ValueError ? invalid(`A ${problemOf(field, cause)}`) : cause;
-      }
-    }
+  schemaOf(field: RecordField): FieldSchema | undefined {
+    return this.#schemas.find((schema) => schema.field === field);
   }
 
   /**
-   * Each field that has a schema holds JSON text. `name`, such as "line 3", replaces the index in error messages. Call
-   * this through `afterLookups`, because an Any may name the type of another subject.
+   * A key or value that is not encoded keeps its buffer. `name`, such as "line 3", replaces the index in error messages.
+   * Call this through `afterLookups`, because an Any may name the type of another subject.
    */
   encode(record: EncodedRecord, index: number, name?: string): EncodedRecord {
+    if (this.#schemas.length === 0 && !record.keyInput?.needsSchema && !record.valueInput?.needsSchema) return record;
+    const place = name === undefined ? `records[${index}].` : `${name}: `;
     let result = record;
-    for (const schema of this.#schemas) {
-      const { field, prefix, idIn } = schema;
-      const text = record[field];
-      if (text === null) continue;
-      const { messagePath, payload } = encoded(schema, text, name === undefined ? `records[${index}].` : `${name}: `);
+    for (const field of FIELDS) {
+      const schema = this.schemaOf(field);
+      const json = schema === undefined ? null : this.#jsonToEncode(record, schema, place);
+      if (schema === undefined || json === null) {
+        this.#checkUnencoded(record, field, place);
+        continue;
+      }
+      const { prefix, idIn } = schema;
+      const { messagePath, payload } = this.#encoded(schema, json, record[`${field}Input`]?.message, place);
       // A copied record may have the header of its old schema, which would take precedence over the prefix.
       const headers = result.headers.filter(([header]) => header !== ID_HEADERS[field]);
       if (idIn === 'header') headers.push([ID_HEADERS[field], Buffer.concat([prefix, messagePath])]);
@@ -103,6 +103,52 @@ export class RecordEncoder {
     }
     return result;
   }
+
+  #jsonToEncode(record: EncodedRecord, schema: FieldSchema, place: string): Buffer | null {
+    if (schema.isNamed) return jsonForNamed(record, schema.field, place);
+    return jsonForTopic(record, schema, this.#writer.keepsText === true);
+  }
+
+  #checkUnencoded(record: EncodedRecord, field: RecordField, place: string): void {
+    const reason = record[`${field}Input`]?.needsSchema;
+    if (reason !== undefined) {
+      const problem = `${place}${field} ${printable(shortened(reason, REASON_LENGTH_MAX))}`;
+      throw invalid(`${problem} Only a schema can encode it, and none applies to topic ${quoted(this.#topic)}.`);
+    }
+
+    const { checksIds = record.origin === undefined ? 'none' : 'all', idRemedy = ID_REMEDY } = this.#writer;
+    if (checksIds === 'none' || this.schemaOf(field)?.isMapped !== false) return;
+    const problem = this.#foreignIds.problem(record, field);
+    if (problem !== null) throw invalid(`${place}${problem} ${idRemedy}`);
+  }
+
+  /** `place` precedes the name of the field in an error message. */
+  #encoded(schema: FieldSchema, text: Buffer, ownMessage: string | undefined, place: string): EncodedValue {
+    const { field, parsed, findMessage, name, stored, isNamed } = schema;
+    refuseEncryption(stored);
+    const refusal = (problem: string): TestkitError =>
+      invalid(`${place}${problem}${isNamed ? '' : ` ${this.#writer.bypass ?? ''}`}`.trim());
+    try {
+      const message = messageOf(schema, ownMessage);
+      const value = parsedJson(text);
+      const hasTags = text.includes(TAG_PREFIX);
+      return parsed.encode(hasTags ? untagged(parsed.type, value) : value, message, findMessage);
+    } catch (cause) {
+      if (cause instanceof JsonLimitError) {
+        const problem = `${place}${field} has ${cause.message}, which is the limit with a schema.`;
+        throw new TestkitError('OTTLA_LIMIT_EXCEEDED', problem);
+      }
+      if (cause instanceof JsonSyntaxError) {
+        const advice = isNamed
+          ? 'With a schema it must be a JSON value, in which a string has quotes.'
+          : `It must fit ${name}.`;
+        throw refusal(`${field} is not valid JSON (${printable(cause.message)}). ${advice}`);
+      }
+      if (!(cause instanceof ValueError || cause instanceof SchemaError)) throw cause;
+      const error = cause instanceof ValueError ? cause : new ValueError('', `cannot be checked. ${cause.message}`);
+      throw refusal(`${problemOf(field, error)} It must fit ${name}.`);
+    }
+  }
 }
 
 /** Encodes all records of a call in time slices, so that a record that does not fit is found before any is written. */
@@ -110,9 +156,16 @@ export async function encodeWithSchemas(
   session: MappingSession,
   { topic, records, nameOf }: TopicRecords,
   options: ProduceOptions,
+  writer: Omit<Writer, 'fields'> = PROGRAM_WRITER,
 ): Promise<readonly EncodedRecord[]> {
-  const encoder = await RecordEncoder.create(session, topic, options);
-  if (options.keySchema === undefined && options.valueSchema === undefined) return records;
+  // Bytes and null need no lookup, so they can be written while the registry is down.
+  const needsLookup = (record: EncodedRecord, field: RecordField): boolean =>
+    record[`${field}Input`] !== undefined || (record.origin !== undefined && carriedId(field, record) !== null);
+  const fields = FIELDS.filter(
+    (field) => options[`${field}Message`] !== undefined || records.some((record) => needsLookup(record, field)),
+  );
+  const encoder = await RecordEncoder.create(session, topic, options, { ...writer, fields });
+
   const budget = timeSlices(session);
   const results: EncodedRecord[] = [];
   let bytes = 0;
@@ -120,6 +173,7 @@ export async function encodeWithSchemas(
     const pending = afterLookups(() => encoder.encode(record, results.length, nameOf?.(results.length)));
     const result = pending instanceof Promise ? await pending : pending;
     results.push(result);
+    if (result === record) continue;
     bytes += (result.key?.length ?? 0) + (result.value?.length ?? 0);
     if (bytes > ENCODED_BYTES_MAX) {
       const problem = `The encoded records take more than ${ENCODED_BYTES_MAX / 2 ** 20} MiB`;
@@ -131,82 +185,26 @@ export async function encodeWithSchemas(
   return results;
 }
 
-/** Rejects if a reader's options are incomplete, or name a schema that cannot be used. */
-export async function checkPlainSchemas(session: MappingSession, topic: string, options: PlainSchemas): Promise<void> {
-  if ((options.keySchema ?? options.valueSchema) !== undefined && options.schemaIdIn !== 'none') {
-    throw invalid(
-      'To read with a given schema, set schemaIdIn to "none". A record that has a schema id needs only decode.',
-    );
-  }
-  (await RecordEncoder.create(session, topic, options)).checkMessages();
-}
-
-interface Lookup {
-  readonly api: RegistryApi;
-  readonly loader: SchemaLoader;
-  readonly messages: RegisteredMessages;
-  readonly topic: string;
-  readonly field: RecordField;
-}
-
-async function schemaOf(lookup: Lookup, options: ProduceOptions, mapping: PlainSchemas): Promise<FieldSchema> {
-  const { field, loader } = lookup;
-  const wanted = options[`${field}Schema`]!;
-  const mapped = mapping[`${field}Schema`];
-  const idIn = options.schemaIdIn ?? (mapped === undefined ? 'prefix' : 'none');
-  const message = options[`${field}Message`] ?? (wanted === mapped ? mapping[`${field}Message`] : undefined);
-  const stored = await storedSchema(lookup, wanted);
-  const name = `schema ${stored.id}${typeof wanted === 'string' ? ` of subject ${quoted(wanted)}` : ''}`;
-  if (message !== undefined && stored.type !== 'PROTOBUF') {
-    throw invalid(`${field}Message names a Protobuf message, but ${name} has the type ${stored.type}. Omit it.`);
-  }
-  const isInHeader = idIn === 'header';
-  if (isInHeader && stored.guid === null) {
-    throw invalid(`The registry has no GUID for ${name}, so a header cannot name it. Put the id in the prefix.`);
-  }
-  const prefix = isInHeader ? guidPrefix(stored.guid!) : idPrefix(stored.id);
-  const findMessage = lookup.messages.finder(stored.subject);
-  try {
-    return { field, parsed: await loader.load(stored), message, findMessage, name, prefix, idIn };
-  } catch (cause) {
-    if (!(cause instanceof SchemaError)) throw cause;
-    throw new TestkitError('OTTLA_REQUEST_FAILED', `Could not use ${name}. ${printable(cause.message)}`, { cause });
-  }
-}
-
-async function storedSchema({ api, topic, field }: Lookup, wanted: string | number): Promise<StoredSchema> {
-  if (typeof wanted === 'string') return subjectVersion(api, wanted);
-  const stored = await schemaById(api, wanted, `${topic}-${field}`);
-  if (stored !== null) return stored;
-  throw new TestkitError(
-    'OTTLA_NOT_FOUND',
-    `There is no schema with the id ${wanted}. Register it, or name a subject.`,
-  );
-}
-
-/** `place` precedes the name of the field in an error message. */
-function encoded(
-  { field, parsed, message, findMessage, name }: FieldSchema,
-  text: Buffer,
-  place: string,
-): EncodedValue {
-  try {
-    const value = parsedJson(text);
-    const hasTags = text.includes(TAG_PREFIX);
-    return parsed.encode(hasTags ? untagged(parsed.type, value) : value, message, findMessage);
-  } catch (cause) {
-    if (cause instanceof JsonLimitError) {
-      const problem = `${place}${field} has ${cause.message}, which is the limit with a schema.`;
-      throw new TestkitError('OTTLA_LIMIT_EXCEEDED', problem);
+/** A record that was read as a Protobuf message stays that message, unless the caller names another. Throws a ValueError. */
+function messageOf({ parsed, message, isMessageNamed, isMapped }: FieldSchema, own?: string): string | undefined {
+  if (own === undefined || isMessageNamed || parsed.messageName === undefined) return message;
+  const refusal = (problem: string): ValueError =>
+    new ValueError('', `is a ${quoted(own)}, but ${problem}. To convert it, name the message to write`);
+  const find = (name: string): string | undefined => {
+    try {
+      return parsed.messageName!(name);
+    } catch (error) {
+      if (error instanceof ValueError) return undefined;
+      throw error;
     }
-    if (cause instanceof JsonSyntaxError) {
-      const advice = 'With a schema it must be a JSON value, in which a string has quotes.';
-      throw invalid(`${place}${field} is not valid JSON (${printable(cause.message)}). ${advice}`);
-    }
-    if (!(cause instanceof ValueError || cause instanceof SchemaError)) throw cause;
-    const error = cause instanceof ValueError ? cause : new ValueError('', `cannot be checked. ${cause.message}`);
-    throw invalid(`${place}${problemOf(field, error)} It must fit ${name}.`);
-  }
+  };
+  // The target's file may have another package.
+  const found = find(own) ?? find(own.slice(own.lastIndexOf('.') + 1));
+  if (found === undefined) throw refusal('the schema has no such message');
+  // Without an id, nothing in a record names its message.
+  const expected = isMapped ? parsed.messageName(message) : found;
+  if (found !== expected) throw refusal(`the topic is mapped to ${quoted(expected)}`);
+  return found;
 }
 
 function parsedJson(text: Buffer): Json {

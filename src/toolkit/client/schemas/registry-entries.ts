@@ -1,7 +1,7 @@
 /** Reads schemas from a registry. Confluent's 7.x omits `schemaType` for Avro, and has no GUIDs. */
 import * as v from 'valibot';
 import { quoted } from '../../../base/phrases.ts';
-import { TestkitError } from '../../public/errors.ts';
+import { invalid, TestkitError } from '../../public/errors.ts';
 import type { RegisteredSchema } from '../../public/schemas.ts';
 import { suggestion } from '../checked-input.ts';
 import { REGISTRY_ERRORS } from './error-codes.ts';
@@ -18,6 +18,8 @@ const LISTED_VERSIONS_MAX = 10;
 export interface StoredSchema extends Pick<RegisteredSchema, 'id' | 'guid' | 'type' | 'schema' | 'references'> {
   /** A subject in the schema's context, which is also the context of its references. */
   readonly subject: string;
+  /** The name of a rule with which serializers encrypt what they write. */
+  readonly encryptionRule?: string | undefined;
 }
 
 export const int32 = () => v.pipe(v.number(), v.integer(), v.minValue(-1), v.maxValue(INT32_MAX));
@@ -32,7 +34,19 @@ function contentFields() {
 }
 
 function contentSchema() {
-  return v.object({ subject: v.nullish(v.string()), id: v.nullish(int32()), ...contentFields() });
+  const text = v.nullish(v.string());
+  const rules = v.nullish(v.array(v.object({ name: text, type: text, mode: text, disabled: v.nullish(v.boolean()) })));
+  const ruleSet = v.nullish(v.object({ domainRules: rules, encodingRules: rules, enableAt: text }));
+  return v.object({ subject: text, id: v.nullish(int32()), ruleSet, ...contentFields() });
+}
+
+function storedOf(content: v.InferOutput<ReturnType<typeof contentSchema>>, subject: string, id: number): StoredSchema {
+  const { domainRules, encodingRules, enableAt } = content.ruleSet ?? {};
+  const rule = [...(domainRules ?? []), ...(encodingRules ?? [])].find(
+    ({ type, mode, disabled }) => /^ENCRYPT/i.test(type ?? '') && mode !== 'READ' && disabled !== true,
+  );
+  const encryptionRule = rule === undefined || enableAt === 'NONE' ? undefined : (rule.name ?? '');
+  return { subject: content.subject ?? subject, id, ...contentOf(content), encryptionRule };
 }
 
 function contentOf({ guid, schemaType, schema, references }: v.InferOutput<ReturnType<typeof contentSchema>>) {
@@ -73,13 +87,41 @@ export async function subjectVersion(api: RegistryApi, subject: string, version?
   }
 }
 
+/** Returns a subject's latest version with its rules. */
+export async function latestSchema(api: RegistryApi, subject: string): Promise<StoredSchema> {
+  const response = v.object({ ...contentSchema().entries, id: int32() });
+  try {
+    const found = await api.get(`${subjectUrl(subject)}/versions/latest`, response, `read subject ${quoted(subject)}`);
+    return storedOf(found, subject, found.id);
+  } catch (error) {
+    throw await withSuggestion(api, error, { subject });
+  }
+}
+
+/** Ottla runs no rules, so it would store in clear text what a serializer encrypts. */
+export function refuseEncryption({ id, encryptionRule }: StoredSchema): void {
+  if (encryptionRule === undefined) return;
+  throw invalid(
+    `Schema ${id} has the rule ${quoted(encryptionRule)}, which encrypts data, and Ottla cannot run it. Write the record with your application's serializer.`,
+  );
+}
+
+/** Returns the subjects that have or had the schema of this id. */
+export async function subjectsOfId(api: RegistryApi, id: number): Promise<string[]> {
+  const url = `/schemas/ids/${id}/versions?deleted=true`;
+  const versions = await api
+    .get(url, v.array(v.object({ subject: v.string() })), `read schema ${id}`)
+    .catch(nullIfAbsent);
+  return versions?.map((version) => version.subject) ?? [];
+}
+
 /** `subject` selects the context. Returns null if the registry has no such id. */
 export async function schemaById(api: RegistryApi, id: number, subject: string): Promise<StoredSchema | null> {
   const get = (query: string) =>
     api.get(`/schemas/ids/${id}${query}`, contentSchema(), `read schema ${id}`).catch(nullIfUnknown);
   // Some registries find an id only under its own subjects, which need not be named after the topic.
   const found = (await get(`?subject=${encodedSubject(subject)}`)) ?? (await get(''));
-  return found === null ? null : { subject: found.subject ?? subject, id, ...contentOf(found) };
+  return found === null ? null : storedOf(found, subject, id);
 }
 
 /** Returns null if the registry has no such GUID. The id is -1 if the registry does not report it. */

@@ -4,7 +4,8 @@ import type { ClientSession } from '../client-session.ts';
 import { settingsOf } from '../records/target-topics.ts';
 import type { RegistrySession } from './registry-api.ts';
 
-export type MappingSession = RegistrySession & Partial<Pick<ClientSession, 'client' | 'permissions'>>;
+export type MappingSession = RegistrySession &
+  Partial<Pick<ClientSession, 'client' | 'permissions' | 'mayHaveSubjects'>>;
 
 const SETTINGS = ['ottla.key.schema', 'ottla.key.message', 'ottla.value.schema', 'ottla.value.message'];
 

@@ -13,6 +13,8 @@ export interface Encoding {
   readonly message: string;
   readonly idIn: 'prefix' | 'header' | 'none';
   readonly json: string;
+  /** Whether the topic's settings name the schema, which makes `none` the default place. */
+  readonly isMapped?: boolean;
 }
 
 export interface PartDraft {
@@ -65,6 +67,7 @@ export function produceCallOf(record: RecordDraft): { query: URLSearchParams; bo
   const members: string[] = [];
   const outdatedHeaders: string[] = [];
   const places = new Set<string>();
+  let isMapped = false;
   for (const part of PARTS) {
     const sent = outgoing(record[part]);
     // A header that names the old schema would take precedence over a prefix, or be repeated by the encoder.
@@ -80,12 +83,14 @@ export function produceCallOf(record: RecordDraft): { query: URLSearchParams; bo
     members.push(`"${part}":${withoutWhitespace(sent.json)}`);
     query.set(`${part}Schema`, sent.schema);
     if (sent.message !== '') query.set(`${part}Message`, sent.message);
-    places.add(sent.idIn);
+    if (!(sent.isMapped && sent.idIn === 'none')) places.add(sent.idIn);
+    else isMapped = true;
   }
-  if (places.size > 1) {
+  if (places.size > 1 || (isMapped && places.has('header'))) {
     throw new Error('When both the key and the value are encoded, their IDs must be in the same place.');
   }
-  for (const place of places) query.set('schemaIdIn', place);
+  // By default, only a mapped part has no ID.
+  for (const place of places) if (!isMapped || place === 'none') query.set('schemaIdIn', place);
   const headers = record.headers
     .filter(({ name }) => !outdatedHeaders.includes(name))
     .map(({ name, value }, index) => ({ name, valueBase64: base64Of(value, `Header ${index + 1} value`) }));

@@ -13,7 +13,7 @@ import { type Decoded, outgoing, type PartDraft, partDraftOf, produceCallOf, sch
 import { PartInput } from './part-input.tsx';
 import { PartitionerField } from './partitioner-field.tsx';
 import { TopicField, useTopics } from './topic-field.tsx';
-import { useExample, useValueEncoding } from './use-example.ts';
+import { useExample, useTopicEncodings } from './use-example.ts';
 
 /** A stored record. Its bytes must be complete. */
 export interface InitialRecord {
@@ -62,9 +62,9 @@ export function ProduceDialog({
   const [value, setValue] = useState<PartDraft>(() =>
     initial?.value ? partDraftOf(initial.value, initial.decodedValue) : { bytes: EMPTY, encoding: null },
   );
-  const valueEncoding = useValueEncoding(ownTopic);
-  useExample(subjects, key, setKey, null);
-  useExample(subjects, value, setValue, initial ? null : valueEncoding);
+  const encodings = useTopicEncodings(ownTopic);
+  useExample(subjects, key, setKey, initial ? null : (encodings?.key ?? null));
+  useExample(subjects, value, setValue, initial ? null : (encodings?.value ?? null));
 
   const [isTombstone, setTombstone] = useState(initial?.value === null);
   const [partition, setPartition] = useState(initial?.partition ?? null);

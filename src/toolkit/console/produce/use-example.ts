@@ -3,16 +3,19 @@ import type { SubjectSummary } from '../../public/schemas.ts';
 import { call } from '../shell/api.ts';
 import { usePoll } from '../shell/polling.ts';
 import { prettyJson } from '../values/pretty-json.ts';
-import type { Encoding, PartDraft } from './encoding.ts';
+import type { Encoding, Part, PartDraft } from './encoding.ts';
 
-/** Returns the schema that the topic's settings name, or else its usual subject. It is null while they load. */
-export function useValueEncoding(topic: string): Encoding | null {
+/** Returns the schemas that the topic's settings name, or else its usual subjects. It is null while they load. */
+export function useTopicEncodings(topic: string): Record<Part, Encoding> | null {
   const { data } = usePoll((signal) => call('topicConfigs', { topic }, signal).catch(() => []), { everyMs: null });
   if (data === undefined) return null;
   const setting = (key: string): string => data.find(({ name }) => name === key)?.value?.trim() ?? '';
-  const schema = setting('ottla.value.schema');
-  if (schema === '') return { schema: `${topic}-value`, message: '', idIn: 'prefix', json: '' };
-  return { schema, message: setting('ottla.value.message'), idIn: 'none', json: '' };
+  const encodingOf = (part: Part): Encoding => {
+    const schema = setting(`ottla.${part}.schema`);
+    if (schema === '') return { schema: `${topic}-${part}`, message: '', idIn: 'prefix', json: '' };
+    return { schema, message: setting(`ottla.${part}.message`), idIn: 'none', json: '', isMapped: true };
+  };
+  return { key: encodingOf('key'), value: encodingOf('value') };
 }
 
 /** Fills a draft with an example of its subject, and never replaces the user's text. An untouched draft adopts `initial`. */

@@ -14,17 +14,13 @@ import type { ProduceOptions } from '../../public/schemas.ts';
 const NEWLINE = 0x0a;
 
 export function bodyOfRecords(records: readonly NewRecord[], options: ProduceOptions): string {
-  return `[${records.map((record, index) => newRecordToJson(recordForSchemas(record, index, options), options))}]`;
+  return `[${records.map((record, index) => newRecordToJson(recordForSchemas(record, index, options)))}]`;
 }
 
 /** `reserve` receives the memory that each record takes beyond its bytes, and throws if there is not enough. */
-export function* recordsOfBody(
-  body: Buffer,
-  reserve: (bytes: number) => void,
-  options: ProduceOptions,
-): Steps<EncodedRecord[]> {
+export function* recordsOfBody(body: Buffer, reserve: (bytes: number) => void): Steps<EncodedRecord[]> {
   try {
-    return yield* newRecordsInSteps(body, 'The body', ({ headers }) => reserve(overheadOf(headers)), options);
+    return yield* newRecordsInSteps(body, 'The body', ({ headers }) => reserve(overheadOf(headers)));
   } catch (error) {
     const isTooLarge = error instanceof TestkitError && error.code === 'OTTLA_LIMIT_EXCEEDED';
     throw isTooLarge && !(error instanceof HttpError) ? new HttpError(413, error.code, error.message) : error;

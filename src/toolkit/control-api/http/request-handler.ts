@@ -241,7 +241,7 @@ export class RequestHandler implements ExchangeHandler {
     const body = await runTimeSliced(utf8Of(bytes, reserve), budget);
     if (produce !== null) {
       // The parser has checked the records. The operation's schema would check all of them again without a pause.
-      const records = await runTimeSliced(recordsOfBody(body, reserve, produce), budget);
+      const records = await runTimeSliced(recordsOfBody(body, reserve), budget);
       return this.#inSession(call, (session) =>
         produceWithSchemas(session, { topic: produce.topic, records }, produce),
       );

@@ -18,7 +18,7 @@ import type { NewRecord, RecordPosition } from '../../public/records.ts';
 import type { ProduceOptions } from '../../public/schemas.ts';
 import { expression, optional, topicField } from '../input-fields.ts';
 import type { Implementations } from '../operation.ts';
-import { decodeField, plainSchemaFields, produceOptionFields } from '../schemas/operations.ts';
+import { plainSchemaFields, produceOptionFields } from '../schemas/operations.ts';
 
 /** The field affects only JSON output, so the `records` operation leaves it to the HTTP handler. */
 export const encodingField = () =>
@@ -61,14 +61,16 @@ export const recordOperations = {
           'Defaults to read_committed, which omits the records of aborted and open transactions.',
         ),
         encoding: encodingField(),
-        decode: decodeField(),
+        decode: optional(
+          v.boolean('must be true or false'),
+          'Decodes by schema ids and mappings, and the records of internal topics. By default this ends at the limit of a result, with true the call fails there, and false turns it off.',
+        ),
         ...plainSchemaFields(),
       }),
-    run: readTopic,
+    run: (session, query) => readTopic(session, query, { decodesByDefault: true }),
   },
 } satisfies Implementations<ClientSession>;
 
-/** A key or value that has a schema holds JSON text. */
 export async function produceWithSchemas(
   session: ClientSession,
   input: { readonly topic: string; readonly records: readonly EncodedRecord[] },

@@ -19,7 +19,6 @@ import type { ClientSession } from '../../client/client-session.ts';
 import { Producer, type TopicRecords } from '../../client/records/producer.ts';
 import { readTopic } from '../../client/records/read-topic.ts';
 import { retentionOf } from '../../client/records/target-topics.ts';
-import { carriedId } from '../../client/schemas/schema-ids.ts';
 import { TestkitError } from '../../public/errors.ts';
 import type { TopicDetails } from '../../public/topics.ts';
 import { loadedBoundaries, type ShareBoundaries } from '../boundaries.ts';
@@ -85,16 +84,13 @@ export async function loadSeeds(session: ClientSession, seeding: Seeding): Promi
 
 /** A seed that was saved from a topic keeps the ids of the registry that its producer used. */
 function warnOfSchemaIds(seed: Seed, logger: Logger): void {
-  for (const field of ['key', 'value'] as const) {
-    if (seed.encodedWith?.[`${field}Schema`] !== undefined) continue;
-    const index = seed.records.findIndex((record) => carriedId(field, record) !== null);
-    if (index < 0) continue;
-    logger.warn(
-      `the seed's ${field}s seem to have schema ids, which may name other schemas in this registry; save the records ` +
-        'with "ottla consume --json --decode", and give the seed a schema',
-      { topic: seed.topic, record: recordName(seed, index) },
-    );
-  }
+  if (seed.carriesId === undefined) return;
+  const { field, index } = seed.carriesId;
+  logger.warn(
+    `the seed's ${field}s seem to have schema ids, which may name other schemas in this registry; save the records ` +
+      'with "ottla consume --json --decode", and give the topic a schema',
+    { topic: seed.topic, record: recordName(seed, index) },
+  );
 }
 
 /**

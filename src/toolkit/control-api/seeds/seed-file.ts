@@ -4,7 +4,6 @@ import { decodeTextFile, numberedLines } from '../../../base/text-file.ts';
 import type { EncodedRecord } from '../../client/records/encoded-record.ts';
 import { newRecordFromJson, newRecordsFromJson } from '../../client/records/record-json.ts';
 import { TestkitError } from '../../public/errors.ts';
-import type { ProduceOptions } from '../../public/schemas.ts';
 import type { SeedFile } from './seed.ts';
 
 /**
@@ -14,13 +13,12 @@ export function parseSeedFile(
   path: string,
   bytes: Buffer,
   onRecord?: (record: EncodedRecord) => void,
-  schemas: ProduceOptions = {},
 ): { records: EncodedRecord[]; file: SeedFile } {
   const text = decodeTextFile(bytes, (line, problem) =>
     invalid(path, line, `${problem}, and put binary data in "valueBase64".`),
   );
   if (/^\s*\[\s*[{\]]/.test(text)) {
-    const records = newRecordsFromJson(text.trim(), path, onRecord, schemas);
+    const records = newRecordsFromJson(text.trim(), path, onRecord);
     return { records, file: { path, recordCount: records.length, lines: null } };
   }
   const records: EncodedRecord[] = [];
@@ -30,7 +28,7 @@ export function parseSeedFile(
     const line = untrimmed.trim();
     if (line === '') continue;
     if (line === '{') throw invalid(path, number, 'a record must be on one line. "jq -c ." converts such a file.');
-    const record = newRecordFromJson(line, placeOf(path, number), { schemas });
+    const record = newRecordFromJson(line, placeOf(path, number));
     onRecord?.(record);
     records.push(record);
     lines.push(number);

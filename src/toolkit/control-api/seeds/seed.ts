@@ -18,10 +18,10 @@ export interface Seed {
   readonly records: readonly EncodedRecord[];
   /** The files that the records came from, in order. The list is empty for the `topics` option. */
   readonly files: readonly SeedFile[];
-  /** Present until the records are encoded. Each key or value that has a schema is JSON text until then. */
-  readonly encoding?: ProduceOptions;
-  /** Takes the place of `encoding` once the records are encoded. */
-  readonly encodedWith?: ProduceOptions;
+  /** Present until the records are encoded. Text from a file must fit the topic's schema, unlike a program's. */
+  readonly encoding?: ProduceOptions & { readonly isFromFile: boolean };
+  /** The first record whose key or value kept a schema id that it came with. */
+  readonly carriesId?: { readonly field: 'key' | 'value'; readonly index: number } | undefined;
   readonly partitioner?: Partitioner | undefined;
 }
 
@@ -32,7 +32,7 @@ export interface SeedFile {
   readonly lines: readonly number[] | null;
 }
 
-/** Records as JSON text. Their bytes depend on their schemas, so they are parsed only when all sources are merged. */
+/** Records that are read only when all sources of a start are merged, and their topic's options are known. */
 export class RecordSource {
   readonly read: (encoding: ProduceOptions) => Pick<Seed, 'records' | 'files'>;
 
@@ -42,10 +42,7 @@ export class RecordSource {
 
   /** Errors begin with `subject`. */
   static ofJson(array: Buffer, subject: string): RecordSource {
-    return new RecordSource((encoding) => ({
-      records: runToCompletion(newRecordsInSteps(array, subject, undefined, encoding)),
-      files: [],
-    }));
+    return new RecordSource(() => ({ records: runToCompletion(newRecordsInSteps(array, subject)), files: [] }));
   }
 }
 
@@ -54,9 +51,9 @@ export function hasSchema({ keySchema, valueSchema }: ProduceOptions): boolean {
 }
 
 /** Validates the `records` of a topic in the `topics` option. Throws a TestkitError. */
-export function seedOf(topic: string, given: unknown, options: ProduceOptions = {}): Seed {
+export function seedOf(topic: string, given: unknown, options: ProduceOptions = {}, isFromFile = false): Seed {
   const subject = `topic ${quoted(topic)}`;
-  const seed = { topic, files: [], partitioner: options.partitioner, ...(hasSchema(options) && { encoding: options }) };
+  const seed = { topic, files: [], partitioner: options.partitioner, encoding: { ...options, isFromFile } };
   if (given instanceof RecordSource) return { ...seed, ...given.read(options) };
   const records = withCopiedRecords(given as readonly NewRecord[], options);
   checked(subject, v.object({ records: newRecordsValidator() }), { records });

@@ -3,10 +3,13 @@
 import { blame } from '../../../base/blame.ts';
 import type { Logger } from '../../../base/logger.ts';
 import { quoted } from '../../../base/phrases.ts';
+import { operand, ottlaClient, PLAIN_SHELL, render, wording } from '../../../base/suggestion.ts';
 import type { ClientSession } from '../../client/client-session.ts';
-import { encodeWithSchemas } from '../../client/schemas/record-encoder.ts';
-import { contextOf, RegistryApi } from '../../client/schemas/registry-api.ts';
+import { REGISTRY_ERRORS } from '../../client/schemas/error-codes.ts';
+import { encodeWithSchemas, PROGRAM_WRITER } from '../../client/schemas/record-encoder.ts';
+import { hasErrorCode, RegistryApi } from '../../client/schemas/registry-api.ts';
 import { versionNumbers } from '../../client/schemas/registry-entries.ts';
+import { carriedId } from '../../client/schemas/schema-ids.ts';
 import { lacksReference, registerSchema } from '../../client/schemas/subject-changes.ts';
 import { TestkitError } from '../../public/errors.ts';
 import type { RegisteredSchema } from '../../public/schemas.ts';
@@ -33,11 +36,17 @@ export interface StartupContent {
   seeds?: readonly Seed[] | undefined;
 }
 
+export interface StartupPlace {
+  readonly logger: Logger;
+  /** Null if the data is in memory. */
+  readonly dataDir: string | null;
+}
+
 /** A restart changes nothing, because the registry returns the existing version of a schema that it already has. */
 export async function applySchemas(
   session: ClientSession,
   content: StartupContent,
-  logger: Logger,
+  { logger, dataDir }: StartupPlace,
 ): Promise<StartupContent> {
   const earlier = new Map<StartupSchema, RegisteredSchema>();
   const ids = new Map<string, number>();
@@ -63,7 +72,7 @@ export async function applySchemas(
 
     const advice = cycle ?? 'To use a shared schema, give it too, or a folder that has it (--schema-dir or schemaDir).';
     const registered = await registerSchema(session, { ...given, references })
-      .catch((error) => report.refuse(linked, error))
+      .catch((error) => report.refuse(linked, ids.has(subject) ? error : withWaysOn(error, subject, dataDir)))
       .catch(rejectWith(`schemas/${subject}`, source, ` ${advice}`));
     if (!registered) continue;
 
@@ -89,6 +98,16 @@ export async function applySchemas(
   return { schemas, schemaEntries: await startupEntries(session, versions), seeds };
 }
 
+/** The commands that change a subject need the broker that has just failed to start. */
+function withWaysOn(error: unknown, subject: string, dataDir: string | null): unknown {
+  if (dataDir === null || !(error instanceof TestkitError) || !hasErrorCode(error, REGISTRY_ERRORS.incompatible))
+    return error;
+  const schemas = (verb: string, ...rest: string[]) => ottlaClient('schemas', verb, ...operand(subject), ...rest);
+  const ways = wording`The earlier version is stored in the data directory ${dataDir}. Make the change compatible, or start without that data, with --ephemeral or another --data-dir (the options ephemeral and dataDir). To keep the data and change the schema anyway, start with the earlier schema, run "${schemas('compatibility', 'NONE')}", and restart with the new one.`;
+  error.message += ` ${render(ways, PLAIN_SHELL)}`;
+  return error;
+}
+
 /** A schema that was changed and then changed back does not become the latest again, which is easy to miss. */
 async function warnOfLaterVersions(
   session: ClientSession,
@@ -112,14 +131,19 @@ async function warnOfLaterVersions(
 async function encoded(session: ClientSession, given: Seed, ids: ReadonlyMap<string, number>): Promise<Seed> {
   const { encoding, ...seed } = given;
   if (encoding === undefined) return given;
-  const options = { ...encoding };
-  for (const field of ['keySchema', 'valueSchema'] as const) {
-    const named = encoding[field];
-    // An id alone would be looked up in the default context.
-    if (typeof named === 'string' && contextOf(named) === '') options[field] = ids.get(named) ?? named;
-  }
+  const writer = encoding.isFromFile ? { bypass: 'To load it unencoded, give it in base64.' } : PROGRAM_WRITER;
   const nameOf = (index: number): string => recordName(seed, index);
-  return { ...seed, encodedWith: options, records: await encodeWithSchemas(session, { ...seed, nameOf }, options) };
+  const results = await encodeWithSchemas(session, { ...seed, nameOf }, encoding, { ...writer, ids });
+
+  const carriesId = (['value', 'key'] as const)
+    .map((field) => ({
+      field,
+      index: results.findIndex(
+        (each, at) => each[field] === seed.records[at]![field] && carriedId(field, each) !== null,
+      ),
+    }))
+    .find(({ index }) => index >= 0);
+  return { ...seed, carriesId, records: results.map(({ keyInput, valueInput, origin, ...record }) => record) };
 }
 
 function rejectWith(key: string, source: string, adviceOnReference = ''): (cause: unknown) => never {

@@ -7,6 +7,7 @@ export function hasSeedingWork({ seeds, journal }: Pick<Seeding, 'seeds' | 'jour
   return seeds.length > 0 || journal?.exists === true;
 }
 
+/** The topic of any seed may have a subject. */
 export function needsRegistry({ schemaExport, schemas = [], seeds = [] }: StartupContent): boolean {
   return schemaExport !== undefined || schemas.length > 0 || seeds.some(({ encoding }) => encoding !== undefined);
 }

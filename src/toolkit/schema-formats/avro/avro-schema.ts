@@ -55,6 +55,11 @@ class AvroSchema implements ParsedSchema {
     if (references.length > 0) printTypes(root, { referenced: [], sorts: false });
   }
 
+  get isString(): boolean {
+    const types = this.#root.kind === 'union' ? this.#root.branches : [this.#root];
+    return types.every(({ kind }) => kind === 'string' || kind === 'enum' || kind === 'null');
+  }
+
   sortedText(): string {
     return this.text('sorted');
   }

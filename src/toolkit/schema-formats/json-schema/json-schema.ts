@@ -44,6 +44,10 @@ class JsonSchema implements ParsedSchema {
     this.#root = root;
   }
 
+  get isString(): boolean {
+    return isStringOrNull(this.#root);
+  }
+
   text(form: TextForm): string {
     return printExactJson(form === 'normalized' ? withSortedNames(this.#json) : this.#json);
   }
@@ -69,6 +73,14 @@ class JsonSchema implements ParsedSchema {
     parseJson(json, (problem) => new ValueError('', problem));
     return { json };
   }
+}
+
+/** A nullable string is often written as a choice of two types. */
+function isStringOrNull(root: SchemaNode): boolean {
+  const node = root.aliasOf ?? root;
+  return (node.anyOf ?? node.oneOf ?? [node]).every((choice) =>
+    (choice.aliasOf ?? choice).constraints?.types?.every((type) => type === 'string' || type === 'null'),
+  );
 }
 
 function parseJson(text: string, errorOf: (problem: string) => Error): Json {

@@ -1,6 +1,6 @@
 /** Converts an encoded message to ProtoJSON, with the field names of the .proto file and implicit defaults written out. */
 import { quoted } from '../../../base/phrases.ts';
-import { DECODED_LENGTH_MAX, SchemaError, ValueError } from '../parsed-schema.ts';
+import { DECODED_LENGTH_MAX, type DecodeOptions, SchemaError, ValueError } from '../parsed-schema.ts';
 import { BYTES_MEMBER, bytesInValue } from './any-bytes.ts';
 import type { Catalog } from './catalog.ts';
 import { scalarJson } from './json-scalars.ts';
@@ -11,7 +11,7 @@ import {
   checkRequired,
   FieldReader,
   rethrowAt,
-  type WireFields,
+  UNKNOWN_MEMBER,
   type WireValue,
   zeroOf,
 } from './wire-fields.ts';
@@ -20,14 +20,19 @@ import {
 const FAILED_EXPANSIONS_MAX = 100;
 
 /** Throws a ValueError. */
-export function decodeRecord(catalog: Catalog, type: MessageType, payload: Uint8Array): string {
-  const decoder = new Decoder(catalog, FAILED_EXPANSIONS_MAX);
+export function decodeRecord(
+  catalog: Catalog,
+  type: MessageType,
+  payload: Uint8Array,
+  { omitsUnknownFields = false }: DecodeOptions = {},
+): string {
+  const decoder = new Decoder(catalog, FAILED_EXPANSIONS_MAX, omitsUnknownFields);
   try {
     return decoder.decode(type, payload);
   } catch (error) {
     if (!(error instanceof ValueError && decoder.hasExpanded)) throw error;
     // The expansions may have used up the record's limit on length or on values.
-    return new Decoder(catalog, 0).decode(type, payload);
+    return new Decoder(catalog, 0, omitsUnknownFields).decode(type, payload);
   }
 }
 
@@ -35,12 +40,14 @@ class Decoder {
   hasExpanded = false;
   readonly #catalog: Catalog;
   readonly #reader: FieldReader;
+  readonly #omitsUnknownFields: boolean;
   readonly #parts: string[] = [];
   /** Includes the text of failed expansions, so that the limit also bounds the work. */
   #length = 0;
   #failuresLeft: number;
 
-  constructor(catalog: Catalog, failuresMax: number) {
+  constructor(catalog: Catalog, failuresMax: number, omitsUnknownFields: boolean) {
+    this.#omitsUnknownFields = omitsUnknownFields;
     this.#failuresLeft = failuresMax;
     this.#catalog = catalog;
     this.#reader = new FieldReader(catalog);
@@ -61,11 +68,14 @@ class Decoder {
 
   #message(type: MessageType, parts: readonly WireValue[], depth: number): void {
     checkDepth(depth);
-    const fields = this.#reader.read(type, parts);
     const form = jsonFormOf(type);
+    if (form === null) {
+      this.#object(type, parts, depth);
+      return;
+    }
+    const fields = this.#reader.read(type, parts);
     const valuesOf = (number: number) => fields.get(type.fields.get(number)!) ?? [];
-    if (form === null) this.#object(type, fields, depth);
-    else if (form === 'any') this.#any(`${valuesOf(1).at(-1) ?? ''}`, valuesOf(2).slice(-1), depth);
+    if (form === 'any') this.#any(`${valuesOf(1).at(-1) ?? ''}`, valuesOf(2).slice(-1), depth);
     else if (form === 'wrapper') this.#field(type.fields.get(1)!, valuesOf(1), depth);
     else if (form === 'value') {
       const [kind] = fields;
@@ -73,13 +83,15 @@ class Decoder {
       else this.#field(kind[0], kind[1], depth);
     } else {
       const text = stringOfMessage(form, valuesOf);
-      if (text === null) this.#object(type, fields, depth);
+      if (text === null) this.#object(type, parts, depth);
       else this.#write(`"${text}"`);
     }
   }
 
   /** `firstMember` is JSON text that precedes the fields. */
-  #object(type: MessageType, fields: WireFields, depth: number, firstMember = ''): void {
+  #object(type: MessageType, parts: readonly WireValue[], depth: number, firstMember = ''): void {
+    const unknown: Uint8Array[] = [];
+    const fields = this.#reader.read(type, parts, this.#omitsUnknownFields ? undefined : unknown);
     checkRequired(type, fields);
     for (const field of type.implicitFields) if (!fields.has(field)) fields.set(field, []);
     this.#write(`{${firstMember}`);
@@ -93,6 +105,8 @@ class Decoder {
       }
       separator = ',';
     }
+    if (unknown.length > 0)
+      this.#write(`${separator}"${UNKNOWN_MEMBER}":${scalarJson('bytes', Buffer.concat(unknown))}`);
     this.#write('}');
   }
 
@@ -125,7 +139,7 @@ class Decoder {
     const typeMember = `"@type":${JSON.stringify(url)}`;
     if (jsonFormOf(type) === null) {
       checkDepth(depth + 1);
-      this.#object(type, this.#reader.read(type, parts), depth + 1, typeMember);
+      this.#object(type, parts, depth + 1, typeMember);
     } else {
       this.#write(`{${typeMember}`);
       this.#write(',"value":');

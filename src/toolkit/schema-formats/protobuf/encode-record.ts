@@ -15,8 +15,10 @@ import {
   bufferOf,
   checkDepth,
   checkRequired,
+  FieldReader,
   isZero,
   rethrowAt,
+  UNKNOWN_MEMBER,
   type WireValue,
   writeMessage,
   writeScalars,
@@ -58,6 +60,21 @@ class Encoder {
         rethrowAt(object === value ? `.${name}` : '', error);
       }
     }
+    if (object.has(UNKNOWN_MEMBER)) this.#unknownFields(type, bytesOf(object, UNKNOWN_MEMBER) as Uint8Array);
+  }
+
+  /** The fields may come from another schema, in which their numbers had another meaning. */
+  #unknownFields(type: MessageType, bytes: Uint8Array): void {
+    try {
+      const [field] = new FieldReader(this.#catalog).read(type, [bytes]).keys();
+      if (field !== undefined) {
+        const remedy = `Remove "${UNKNOWN_MEMBER}", and set that field if you mean it`;
+        throw new ValueError('', `has the number ${field.number}, which is ${field.key} in this schema. ${remedy}`);
+      }
+    } catch (error) {
+      rethrowAt(`.${UNKNOWN_MEMBER}`, error);
+    }
+    this.#writer.raw(bytes);
   }
 
   /** Returns each field with the name under which the object has it. */
@@ -65,6 +82,7 @@ class Encoder {
     const names = new Map<Field, string>();
     const oneofs = new Map<string, string>();
     for (const [name, value] of object) {
+      if (name === UNKNOWN_MEMBER) continue;
       const field = this.#catalog.fieldNamed(type, name) ?? type.fieldsByJsonName.get(name);
       if (field === undefined) throw unknownField(type, name);
       if (value === null && !takesNull(field)) continue;

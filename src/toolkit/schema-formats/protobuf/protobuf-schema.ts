@@ -42,6 +42,7 @@ export function parseProtobuf(source: SchemaSource): ParsedSchema {
 
 class ProtobufSchema implements ParsedSchema {
   readonly type = 'PROTOBUF';
+  readonly isString = false;
   readonly #references: SchemaSource['references'];
   readonly #file: LinkedFile;
   readonly #texts: Partial<Record<TextForm, string>> = {};
@@ -137,6 +138,10 @@ class ProtobufSchema implements ParsedSchema {
     return protobufExample(this.#recordTypes(), messageToEncode(this.#file, message));
   }
 
+  messageName(message?: string): string {
+    return messageToEncode(this.#file, message).fullName;
+  }
+
   encode(value: Json, message?: string, findMessage?: MessageFinder): EncodedValue {
     const type = messageToEncode(this.#file, message);
     return {
@@ -147,7 +152,7 @@ class ProtobufSchema implements ParsedSchema {
 
   decode(bytes: Buffer, messagePath?: Buffer | string, options?: DecodeOptions): DecodedValue {
     const decodeAs = (type: MessageType, payload: Buffer): DecodedValue => ({
-      json: decodeRecord(this.#recordTypes(options?.findMessage), type, payload),
+      json: decodeRecord(this.#recordTypes(options?.findMessage), type, payload, options),
       message: type.fullName,
     });
     if (messagePath?.length === 0) return decodeAs(firstMessage(this.#file), bytes);

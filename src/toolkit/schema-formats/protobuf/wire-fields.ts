@@ -68,6 +68,9 @@ export function bufferOf(bytes: Uint8Array): Buffer {
   return Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);
 }
 
+/** This member of a decoded message holds the fields that its schema does not declare, in base64. */
+export const UNKNOWN_MEMBER = '@unknown';
+
 /** Reads the messages of one record. */
 export class FieldReader {
   /** The number of unknown fields so far. */
@@ -79,8 +82,8 @@ export class FieldReader {
     this.#catalog = catalog;
   }
 
-  /** Merges the encoded messages in `parts`, and skips unknown fields. Throws a ValueError. */
-  read(type: MessageType, parts: readonly WireValue[]): WireFields {
+  /** Merges the encoded messages in `parts`. `unknown` receives the bytes of the other fields. Throws a ValueError. */
+  read(type: MessageType, parts: readonly WireValue[], unknown?: WireValue[]): WireFields {
     const fields: WireFields = new Map();
     let oneofs: Map<string, Field> | undefined;
     for (const part of parts as readonly Uint8Array[]) {
@@ -89,11 +92,13 @@ export class FieldReader {
       while (reader.pos < reader.len) {
         let field: Field | undefined;
         try {
+          const start = reader.pos;
           const [number, wireType] = reader.tag();
           field = this.#catalog.fieldNumbered(type, number);
           if (field === undefined) {
             reader.skip(wireType, number, MESSAGE_DEPTH_MAX);
             this.skippedCount++;
+            if (unknown !== undefined) this.#add(unknown, part.subarray(start, reader.pos));
             continue;
           }
           if (field.oneof !== null) {

@@ -46,27 +46,12 @@ test('produce names a topic that it creates, and seek a group', async () => {
   expect(await stderrOf(seek)).toBe('');
 });
 
-test('produce stores plain data unchanged, and names the flag for each field that has a subject', async () => {
-  const { kafka, stderrOf } = await startWithSubjects();
-  expect(await stderrOf('produce orders 1 2')).toMatch(/^[^\n]*--value-schema orders-value[^\n]*\n$/);
-  expect((await kafka.records('orders')).map(({ value }) => String(value))).toEqual(['1', '2']);
-  for (const flags of ['1 --value-schema orders-value', '--tombstone'])
-    expect(await stderrOf(`produce orders -k 1 ${flags}`)).toMatch(/^[^\n]*--key-schema orders-key[^\n]*\n$/);
-  for (const rest of [
-    'plain 1',
-    'orders 1 --no-topic-schema',
-    'orders 1 --value-schema orders-value --schema-id-in none',
-  ])
-    expect(await stderrOf(`produce ${rest}`)).toBe('');
-  expect(await stderrOf(`produce orders 1 --registry http://${kafka.bootstrapServers}/wrong`)).toBe('');
-});
-
 test('a copy notes plain data for a topic that has a subject', async () => {
   const { kafka, stderrOf } = await startWithSubjects();
   await stderrOf('produce plain 1 --value-schema orders-value --schema-id-in header');
   expect(await stderrOf('copy plain orders')).toBe('');
   await stderrOf('produce plain 1');
-  expect(await stderrOf('copy plain orders --dry-run')).toContain('--value-schema orders-value');
+  expect(await stderrOf('copy plain orders --dry-run')).toContain('ottla produce --json');
   expect((await kafka.copyRecords('plain', { to: 'orders' })).notes).toEqual([expect.stringContaining('orders-value')]);
   await (await clientOf(kafka.bootstrapServers)).setConfigs('topic', 'orders', {
     'ottla.value.schema': 'orders-value',

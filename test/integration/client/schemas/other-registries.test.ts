@@ -3,6 +3,7 @@
 import { describe, expect, it } from 'vitest';
 import { systemTimer } from '../../../../src/base/system.ts';
 import { TestkitError } from '../../../../src/index.ts';
+import { TYPED } from '../../../../src/toolkit/client/records/encoded-record.ts';
 import { RecordDecoder } from '../../../../src/toolkit/client/schemas/record-decoder.ts';
 import { RecordEncoder } from '../../../../src/toolkit/client/schemas/record-encoder.ts';
 import { FAILURE_MEMORY_MS, MISSES_MAX } from '../../../../src/toolkit/client/schemas/record-schemas.ts';
@@ -66,13 +67,18 @@ describe('a registry without schemaType, GUIDs and the newer routes', () => {
   });
 
   it('cannot be named in a header', async () => {
-    const creation = RecordEncoder.create(session, 'orders', { valueSchema: 'a/b', schemaIdIn: 'header' });
+    const creation = RecordEncoder.create(
+      session,
+      'orders',
+      { valueSchema: 'a/b', schemaIdIn: 'header' },
+      { fields: [] },
+    );
     expect(await failureOf(creation)).toMatch('The registry has no GUID for schema 7 of subject "a/b"');
   });
 
   it('gets records whose errors have the name that the caller gives', async () => {
-    const encoder = await RecordEncoder.create(session, 'orders', { valueSchema: 7 });
-    const input = (text: string) => ({ key: null, value: Buffer.from(text), headers: [] });
+    const encoder = await RecordEncoder.create(session, 'orders', { valueSchema: 7 }, { fields: [] });
+    const input = (text: string) => ({ key: null, value: Buffer.from(text), valueInput: TYPED, headers: [] });
     expect(encoder.encode(input('1'), 0).value).toEqual(withPrefix(7, 2));
     expect(() => encoder.encode(input('one'), 0, 'line 3')).toThrow('line 3: value is not valid JSON');
   });

@@ -69,7 +69,7 @@ describe.each(['broker', 'cluster', 'remote'])('the %s', (kit) => {
       ['__key_schema_id', header],
       ['__value_schema_id', header],
     ]);
-    expect((await kafka.records(topic))[0]).not.toHaveProperty('decodedValue');
+    expect((await kafka.records(topic, { decode: false }))[0]).not.toHaveProperty('decodedValue');
 
     const records = [{ value: ORDER }, { value: { ...ORDER, tags: ['a', 7] } }];
     const refusal = await failureOf(kafka.produce(topic, records, { valueSchema: id }));
@@ -139,7 +139,7 @@ describe.each(['broker', 'remote'])('the %s', (kit) => {
       [() => produce({ valueSchema: String(id) }), 'NOT_FOUND: There is no subject'],
       [() => produce({ valueSchema: 0 }), 'valueSchema must be a whole number from 1'],
       [() => produce({ valueShema: id }), 'Did you mean "valueSchema"?'],
-      [() => produce({ valueMessage: 'Order' }), 'valueMessage requires valueSchema.'],
+      [() => produce({ keyMessage: 'Order' }), 'keyMessage requires keySchema.'],
       [() => produce({ valueSchema: id, valueMessage: 'Order' }), 'has the type AVRO'],
       [() => produce({ valueSchema: id }, { tags: [() => 1] }), 'records[0].value.tags[0] is a function'],
       [() => produce({ valueSchema: id }, circular), 'records[0].value is circular'],
@@ -277,9 +277,10 @@ describe('over HTTP', () => {
     ['?valueShema=a', [], 'Did you mean "valueSchema"?'],
     ['?records=a', [], 'must be the JSON body'],
     ['?schemaIdIn=body', [], 'schemaIdIn cannot be "body"'],
-    ['?valueSchema=1', [{ valueBase64: 'AA==' }], 'Put the JSON value in "value"'],
+    ['?valueSchema=any-text', [{ valueBase64: 'AA==' }], 'Put the JSON value in "value"'],
     ['', [{ value: 1, valueSchema: 'orders-value' }], 'no field "valueSchema"'],
   ])('produce refuses %j with %j', async (query, body, message) => {
+    await send('POST /schemas/any-text', { schema: '"string"' });
     const { status, json } = await send(`POST /topics/refused/records${query}`, body);
     expect([status, json.message]).toEqual([400, expect.stringContaining(message)]);
   });

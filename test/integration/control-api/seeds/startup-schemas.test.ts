@@ -97,7 +97,7 @@ it('--schema says to give a shared file too', async () => {
   });
   const session = { registry, clock: { monotonicMs: () => 0 }, signal: new AbortController().signal };
   const given = { subject: 'a', path: 'a.avsc', type: 'AVRO', schema: '"Money"' } as const;
-  await expect(applySchemas(session as never, { schemas: [given] }, null as never)).rejects.toThrow(
+  await expect(applySchemas(session as never, { schemas: [given] }, { dataDir: null } as never)).rejects.toThrow(
     /--schema a=a\.avsc.*shared schema, give it too/,
   );
 });

@@ -69,7 +69,7 @@ describe('a caller that needs the end offsets', () => {
   it('starts a check only when they are known', async () => {
     const session = cluster((nowMs) => (nowMs < 5000 ? UNAVAILABLE : 'NONE'));
     const backend = async (name, input) => (name === 'describeTopic' ? describeTopic(session, input) : []);
-    const feeder = new TopicFeeder({ session, backend }, { delivery: { from: ['t'] } }, null, async () => []);
+    const feeder = new TopicFeeder({ session, backend }, { delivery: { from: ['t'] } }, null, { read: async () => [] });
     await feeder.prepare();
     expect([...feeder.endOffsets.values()]).toEqual([7, 7]);
   });

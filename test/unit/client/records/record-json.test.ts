@@ -10,7 +10,8 @@ import { BYTES_PER_STEP } from '../../../../src/toolkit/json/json-literals.ts';
 const POSITION = { topic: 'orders', partition: 2, offset: 7, timestamp: 1000 };
 const stored = (fields) => ({ ...POSITION, key: null, value: null, rawHeaders: [], ...fields });
 const bytes = (text) => Buffer.from(text);
-const parse = (text) => newRecordFromJson(text, 'line 3');
+const stripped = ({ keyInput, valueInput, origin, ...record }) => record;
+const parse = (text) => stripped(newRecordFromJson(text, 'line 3'));
 
 describe('the JSON form of a record', () => {
   it('is plain for the usual record', () => {
@@ -83,7 +84,7 @@ describe('the JSON form of a record', () => {
 
   it('does not store the indentation of a formatted document', () => {
     const text = JSON.stringify([{ key: 5, value: { a: ['x y'] }, headers: [['n', 1]] }], null, 2);
-    expect(newRecordsFromJson(text, 'body')).toEqual([
+    expect(newRecordsFromJson(text, 'body').map(stripped)).toEqual([
       { key: bytes('5'), value: bytes('{"a":["x y"]}'), headers: [['n', bytes('1')]] },
     ]);
   });

@@ -32,8 +32,9 @@ class RecordsApi(BaseApi):
     ) -> list[models.RecordPosition]:
         """Writes records, and returns when all in-sync replicas have them. A call is not atomic.
 
-        `key_schema` and `value_schema` encode with the latest version of a subject, or with the schema of an id. The
-        Protobuf message defaults to the schema's first. `schema_id_in="header"` names the schema in a header.
+        The topic's mapping or subject encodes structured keys and values. `key_schema` and `value_schema` name another
+        subject, or the id of a schema. The Protobuf message defaults to the schema's first.
+        `schema_id_in="header"` names the schema in a header.
 
         Records with neither a key nor a partition go to partition 0, or with `spread` to all partitions round-robin.
         Keys are hashed like the topic's newest keys, or else as by the Java client. `partitioner="librdkafka"`
@@ -74,7 +75,7 @@ class RecordsApi(BaseApi):
         """Reads a topic's committed records from the start, without a group. `at_least` waits for that many.
 
         `filter` is an expression such as `value.total > 10`. `at_least` and `max` then count the matches.
-        `decode` fills in `decoded_key` and `decoded_value` where a record names a registered schema.
+        Keys and values that have a schema are decoded, unless `decode` is False.
         With `schema_id_in="none"`, `key_schema` and `value_schema` decode records that have no schema id.
         """
         if at_least:

@@ -11,8 +11,8 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A record that was read from a topic. The last six components need {@link RecordQuery#decode()}, are null for a key or a
- * value that names no schema, and do not affect equality.
+ * A record that was read from a topic. The last six components are null for a key or a value that has no
+ * schema, and do not affect equality.
  *
  * @param timestamp milliseconds since the epoch
  * @param key null if the record has no key

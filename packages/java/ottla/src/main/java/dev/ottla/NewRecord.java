@@ -14,17 +14,20 @@ import org.jspecify.annotations.Nullable;
 
 /** A record to write, such as {@code NewRecord.of("a", "12").header("source", "test")}. Text is stored as UTF-8. */
 public final class NewRecord extends Fields {
+  /** The topic's schema encodes structured data, and text only if it is a string's. */
+  private enum Form { TEXT, BYTES, STRUCTURED }
+
   /**
    * A key or a value. {@code json} is the text that a schema encodes. If it is null, {@code obstacle} is the cause. Content
    * that has an obstacle and no bytes cannot be written at all.
    */
-  private record Content(byte[] bytes, String json, String obstacle) {
+  private record Content(Form form, byte[] bytes, String json, String obstacle) {
     static Content ofText(String text) {
-      return new Content(utf8(text), text, null);
+      return new Content(Form.TEXT, utf8(text), text, null);
     }
 
     static Content ofBytes(byte[] bytes, String json) {
-      return bytes == null ? ofText(null) : new Content(bytes.clone(), json, "the raw bytes");
+      return bytes == null ? ofText(null) : new Content(Form.BYTES, bytes.clone(), json, "the raw bytes");
     }
 
     static Content ofValue(Object value) {
@@ -37,9 +40,10 @@ public final class NewRecord extends Fields {
       }
       try {
         byte[] bytes = utf8(value instanceof CharSequence ? value.toString() : JsonWriter.write(SchemaValues.plain(value)));
-        return new Content(bytes, JsonWriter.write(SchemaValues.tagged(value)), null);
+        Form form = value instanceof CharSequence ? Form.TEXT : Form.STRUCTURED;
+        return new Content(form, bytes, JsonWriter.write(SchemaValues.tagged(value)), null);
       } catch (IllegalArgumentException e) {
-        return new Content(null, null, e.getMessage());
+        return new Content(Form.STRUCTURED, null, null, e.getMessage());
       }
     }
   }
@@ -58,7 +62,7 @@ public final class NewRecord extends Fields {
     return of(null, value);
   }
 
-  /** Returns a record whose key and value are text. Either may be null. Text that a schema encodes must be JSON. */
+  /** Returns a record whose key and value are text. Either may be null. For a named schema, the text must be JSON. */
   public static NewRecord of(@Nullable String key, @Nullable String value) {
     return new NewRecord(Content.ofText(key), Content.ofText(value));
   }
@@ -69,7 +73,7 @@ public final class NewRecord extends Fields {
   }
 
   /**
-   * Returns a record for a schema to encode, from maps, lists, strings, numbers, booleans, byte arrays and nulls. Without
+   * Returns a record for the topic's schema, from maps, lists, strings, numbers, booleans, byte arrays and nulls. Without
    * a schema, a string or a byte array is written as it is, and anything else as JSON. Writing an object whose text only
    * describes it, such as a record or a data class, fails.
    */
@@ -80,11 +84,19 @@ public final class NewRecord extends Fields {
   static NewRecord copyOf(KafkaRecord read) {
     NewRecord copy = new NewRecord(
         Content.ofBytes(read.key(), read.decodedKeyJson()), Content.ofBytes(read.value(), read.decodedValueJson()));
+    copy.keepMessage("keySchema", read.keySchema());
+    copy.keepMessage("valueSchema", read.valueSchema());
     // The broker refuses a record that was never committed.
     if (read.transaction() != null) {
       copy.set("transaction", read.transaction());
     }
     return copy;
+  }
+
+  private void keepMessage(String name, RecordSchema schema) {
+    if (schema != null && schema.message() != null) {
+      set(name, Map.of("message", schema.message()));
+    }
   }
 
   /** Adds a header, whose value may be null. A name can be repeated. */
@@ -136,11 +148,17 @@ public final class NewRecord extends Fields {
     if (content.bytes() == null && content.obstacle() != null) {
       throw new OttlaException("OTTLA_INVALID_ARGUMENT", "Cannot write " + content.obstacle() + " as part of a " + name
           + ". Use maps, lists and plain values, or serialize it yourself and use NewRecord.of.");
-    } else if (!hasSchema || content.bytes() == null) {
+    } else if (content.bytes() == null || !hasSchema && content.form() == Form.BYTES) {
       put(json, name, content.bytes());
+    } else if (!hasSchema) {
+      // Only the broker knows whether the topic has a schema.
+      json.put(name, new String(content.bytes(), UTF_8));
+      if (content.form() == Form.STRUCTURED) {
+        json.put(name.equals("key") ? "decodedKeyJson" : "decodedValueJson", content.json());
+      }
     } else if (content.json() == null) {
       throw new OttlaException("OTTLA_INVALID_ARGUMENT", "A schema cannot encode " + content.obstacle() + " of a " + name
-          + ". Use NewRecord.of or NewRecord.ofValues with plain values, or copy a record that was read with decode().");
+          + ". Use NewRecord.of or NewRecord.ofValues with plain values, or copy a record that has a schema.");
     } else {
       try {
         json.put(name, JsonParser.parse(content.json()));

@@ -55,7 +55,10 @@ public final class RecordQuery extends Fields {
     return this;
   }
 
-  /** Decodes the keys and values that name a registered schema, and those of internal topics. */
+  /**
+   * Decodes by schema ids and mappings, and the records of internal topics. By default this ends at the limit of a
+   * result, with true the call fails there, and false turns it off.
+   */
   public RecordQuery decode() {
     set("decode", true);
     return this;

@@ -53,6 +53,22 @@ class SchemasTest {
   }
 
   @Test
+  void usesTheSubjectOfATopicWithoutAnOption(Ottla kafka) {
+    kafka.registerSchema("events-value",
+        NewSchema.protobuf("syntax = \"proto3\"; message First { int32 n = 1; } message Second { int32 n = 1; }"));
+    kafka.registerSchema("events-key", NewSchema.avro("\"string\""));
+    kafka.produce("events", NewRecord.ofValues("a", Map.of("n", 1)), NewRecord.of("b", "{\"n\":2}"));
+    kafka.produce("events", new ProduceOptions().valueMessage("Second"), NewRecord.ofValues("c", Map.of("n", 3)));
+    kafka.produce("events", new ProduceOptions().valueSchema("events-value"), kafka.records("events").get(2).toNewRecord());
+
+    List<KafkaRecord> records = kafka.records("events");
+    assertEquals(List.of("a", "b", "c", "c"), records.stream().map(KafkaRecord::decodedKey).toList());
+    assertEquals(Map.of("n", 1L), records.get(0).decodedValue());
+    assertEquals("{\"n\":2}", records.get(1).text());
+    assertEquals("Second", records.get(3).valueSchema().message());
+  }
+
+  @Test
   void keepsNumbersExact(Ottla kafka) {
     int id = kafka.registerSchema("orders-value", NewSchema.avro(ORDER)).id();
     kafka.registerSchema("orders-key", NewSchema.avro("\"string\""));

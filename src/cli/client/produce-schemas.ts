@@ -1,0 +1,55 @@
+/** Applies the schema flags of `ottla produce`. */
+import { quoted } from '../../base/phrases.ts';
+import type { EncodedRecord } from '../../toolkit/client/records/encoded-record.ts';
+import { RecordEncoder } from '../../toolkit/client/schemas/record-encoder.ts';
+import { carriedId } from '../../toolkit/client/schemas/schema-ids.ts';
+import type { Context } from './context.ts';
+import type { Output } from './output.ts';
+import type { InputFlags } from './record-input.ts';
+
+export interface SchemaFlags extends InputFlags {
+  topicSchema?: boolean;
+  keepSchemaIds?: boolean;
+}
+
+const FIELDS = ['key', 'value'] as const;
+const ID_REMEDY =
+  'If it comes from another registry, consume with --json --decode, and produce with --json to a topic that has a subject, or with --value-schema. If the ids are the same, add --keep-schema-ids.';
+
+export function encoderOf({ session, output }: Context, topic: string, flags: SchemaFlags): Promise<RecordEncoder> {
+  const hasKeys = flags.json === true || flags.tombstone === true || (flags.key ?? flags.keySeparator) !== undefined;
+  const isGiven = { key: hasKeys, value: flags.tombstone !== true };
+  const fields = FIELDS.filter(
+    (field) => flags.topicSchema !== false && isGiven[field] && flags[`${field}Format`] === undefined,
+  );
+  return RecordEncoder.create(session, topic, flags, {
+    fields,
+    bypass: 'To write the input as it is, add --no-topic-schema.',
+    checksIds: flags.keepSchemaIds === true ? 'none' : 'all',
+    idRemedy: ID_REMEDY,
+    onMappingDenied() {
+      if (flags.topicSchema === false || (flags.valueSchema ?? flags.valueFormat) !== undefined) return;
+      output.warn(
+        `You may not read the settings of ${quoted(topic)}, so any schema that they name is not applied. Grant DescribeConfigs, or pass --no-topic-schema.`,
+      );
+    },
+  });
+}
+
+/** Returns a function that warns of the first key, and of the first value, that keeps the schema id that it came with. */
+export function schemaIdWarner(
+  output: Output,
+  flags: SchemaFlags,
+): (records: { given: EncodedRecord; written: EncodedRecord }, name: string) => void {
+  const fields = new Set(FIELDS.filter((field) => flags.keepSchemaIds !== true && !flags[`${field}Format`]));
+  return ({ given, written }, name) => {
+    for (const field of fields) {
+      const id = given[field] === written[field] ? carriedId(field, given) : null;
+      if (id === null) continue;
+      fields.delete(field);
+      output.warn(
+        `The ${field} of ${name} seems to have the schema id ${id}, which is written unchanged and may name another schema here. ${ID_REMEDY}`,
+      );
+    }
+  };
+}
