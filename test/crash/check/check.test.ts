@@ -11,6 +11,8 @@ const TIMEOUT_MS = 300_000;
 const FILES = {
   'samples.jsonl': '\ufeff{"key":"a","value":{"id":7,"kind":"pay"}}\r\n{"key":"b","value":{"id":7,"kind":"skip"}}\r\n',
   'order.avsc': '{"type":"record","name":"Order","fields":[{"name":"id","type":"string"}]}',
+  'total.avsc': '{"type":"record","name":"Order","fields":[{"name":"total","type":"long"}]}',
+  'seed.jsonl': '{"key":"a","value":{"total":12}}',
   'key.avsc': '"string"',
   'broken.jsonl': '{"value":1}\n{"value"\n',
 };
@@ -51,6 +53,11 @@ describe.skipIf(process.platform !== 'linux').concurrent('ottla check', { timeou
       'plain',
       'orders,refunds paid audit --filter topic=="orders" --id value.id --value {"id":"a","note":"{id}"}',
       /^PASS.*every input of "refunds".*any one of the output topics/,
+    ],
+    [
+      'plain',
+      'orders paid --schema orders-value=total.avsc --seed orders=seed.jsonl --filter value.total==12',
+      /^PASS/,
     ],
     ['detour', 'orders paid --topic retry:1 --no-registry', /^PASS/],
     ['file', 'orders --ids-command cat+ids', /commit-overtakes-output \(not tried\)/],
@@ -162,6 +169,12 @@ describe.skipIf(process.platform !== 'linux').concurrent('ottla check', { timeou
     const child = spawn(node, args('orders paid', ['sh', '-c', '"$0" "$1"; true', node, SERVICE]), { cwd });
     await vi.waitFor(() => expect(running()).toHaveLength(1), 60_000).finally(() => child.kill(signal));
     await vi.waitFor(() => expect(running()).toEqual([]), 10_000);
+  });
+
+  test("sends an example of the input's schema, and prints the service's output before the verdict", async (context) => {
+    const flags = 'orders paid --schema orders-value=total.avsc --timeout 3s';
+    const { stdout } = await project(context).check(flags, node, '-p', '"no consumer"');
+    expect(stdout).toMatch(/no consumer\n\nINCONCLUSIVE: /);
   });
 
   test.for([
