@@ -39,6 +39,7 @@ const OWN_DECODING = {
     'src/local/client-properties.ts',
     'src/local/kerberos/client-files.ts',
     'src/log/directory/directory-files.ts',
+    'src/quorum/ignored-files.ts',
     'src/quorum/quorum-storage.ts',
   ],
   /** These convert parts of input that they have already decoded. */
