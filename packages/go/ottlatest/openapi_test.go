@@ -40,8 +40,8 @@ type description struct {
 	Components struct{ Schemas map[string]*schema }
 }
 
-// The client writes all headers in base64, so it has no use for their other form.
-var unusedInputs = map[string][]string{"produce": {"headers.value"}}
+// The client writes all headers in base64, so it has no use for their other form. This test's keys and values are text.
+var unusedInputs = map[string][]string{"produce": {"headers.value", "keyBase64", "valueBase64"}}
 
 // CopyRecords returns only after the last step, which has no progress to report.
 var unusedOutputs = map[string][]string{"CopyRecords": {"cursor", "remaining"}}
@@ -142,7 +142,9 @@ func filled(kind reflect.Type, target SeekTarget) reflect.Value {
 	switch kind.Kind() {
 	case reflect.Struct:
 		for i := range kind.NumField() {
-			value.Field(i).Set(filled(kind.Field(i).Type, target))
+			if kind.Field(i).IsExported() {
+				value.Field(i).Set(filled(kind.Field(i).Type, target))
+			}
 		}
 	case reflect.Pointer:
 		value.Set(filled(kind.Elem(), target).Addr())

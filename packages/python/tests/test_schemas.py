@@ -27,7 +27,7 @@ def test_the_subject_of_a_topic_needs_no_option(ottla):
     [read] = ottla.records("events")
     ottla.produce("events", [dataclasses.replace(read, value={"id": 2}), {"value": "poison"}])
     ottla.produce("events", [read], value_schema="events-value")
-    with fails("OTTLA_INVALID_ARGUMENT", "rounded"):
+    with fails("OTTLA_INVALID_ARGUMENT", "floating point"):
         ottla.produce("events", [{"value": {"id": 2.0**60}}], value_message="Second")
 
     first, edited, poison, copied = ottla.records("events")
@@ -90,8 +90,8 @@ def test_avro_records_are_exact(ottla):
     ottla.produce("copies", [edited], value_schema="orders-value")
     [copy] = ottla.records("copies", decode=True)
     assert (copy.key, copy.decoded_value) == (order.key, edited.decoded_value)
-    with fails("OTTLA_INVALID_ARGUMENT", "decode=True"):
-        ottla.produce("copies", ottla.records("orders"), value_schema="orders-value")
+    with fails("OTTLA_INVALID_ARGUMENT", "no decoded_value"):
+        ottla.produce("copies", ottla.records("orders", decode=False), value_schema="orders-value")
 
 
 def test_json_numbers_are_exact(ottla):

@@ -170,11 +170,7 @@ public final class NewRecord extends Fields {
   }
 
   private static void put(Map<String, Object> json, String name, byte[] bytes) {
-    if (bytes == null) {
-      json.put(name, null);
-    } else {
-      json.put(name + "Base64", Base64.getEncoder().encodeToString(bytes));
-    }
+    json.put(name + "Base64", bytes == null ? null : Base64.getEncoder().encodeToString(bytes));
   }
 
   private static byte[] utf8(String text) {

@@ -60,7 +60,9 @@ class JsonTest {
   }
 
   private static String stored(Object value) {
-    return new String(Base64.getDecoder().decode((String) NewRecord.ofValues(null, value).toJson().get("valueBase64")), UTF_8);
+    Map<String, Object> json = NewRecord.ofValues(null, value).toJson();
+    return json.get("value") instanceof String text ? text
+        : new String(Base64.getDecoder().decode((String) json.get("valueBase64")), UTF_8);
   }
 
   private static Object described(String text) {
