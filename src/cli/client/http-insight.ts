@@ -49,12 +49,11 @@ export function httpInsight(http: Backend): BrokerInsight {
       }
     },
 
-    async redirectConsumers({ name: topic }, partitions) {
-      for (const { partition, startOffset: offset } of partitions) {
-        const input = { topic, partition, to: { offset }, redirectConsumers: true };
-        if ((await unlessFailed(() => http('trimTopic', input))) === undefined) return false;
-      }
-      return true;
+    async redirectConsumers({ name: topic }, redirects) {
+      // This trim deletes nothing, and redirects the consumers of all present records.
+      const input = { topic, to: { offset: 0 }, redirectConsumers: true };
+      const only = redirects.length === 1 && { partition: redirects[0]!.partition };
+      return (await unlessFailed(() => http('trimTopic', { ...input, ...only }))) !== undefined;
     },
 
     explain: async (options) => (isServed ? http('explain', options) : undefined),

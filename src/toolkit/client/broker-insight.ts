@@ -2,7 +2,12 @@ import type { ConfigTable } from '../../config/config-key.ts';
 import type { EmulatedKind } from '../../config/emulated-settings.ts';
 import type { ExplainOptions, Explanation } from '../public/explain.ts';
 import type { GroupOverview } from '../public/groups.ts';
-import type { TrimmedPartition } from '../public/topics.ts';
+
+/** Once the records below `endOffset` are deleted, a consumer that is behind continues after them. */
+export interface Redirect {
+  readonly partition: number;
+  readonly endOffset: number;
+}
 
 /**
  * What a client can learn from Ottla beyond the Kafka protocol. Apache Kafka offers none of it, so every user of this
@@ -23,11 +28,8 @@ export interface BrokerInsight {
   relayLagWarning?(groupId: string): Promise<boolean>;
   /** Whether the clients of all these members, which are the whole group, have closed all their connections. */
   haveDeparted?(groupId: string, memberIds: readonly string[]): Promise<boolean>;
-  /** Makes the consumers that are behind a planned trim continue at its end. Returns false if the broker cannot. */
-  redirectConsumers?(
-    topic: { name: string; topicId: string },
-    partitions: readonly TrimmedPartition[],
-  ): Promise<boolean>;
+  /** Precedes a trim of one partition or of all. Returns false if the broker cannot redirect consumers. */
+  redirectConsumers?(topic: { name: string; topicId: string }, redirects: readonly Redirect[]): Promise<boolean>;
   /** Only a client inside a broker has this. */
   readonly home?: HomeBroker;
 }

@@ -83,11 +83,9 @@ export function brokerInsight(cluster: ClusterLinks, caller: Caller): BrokerInsi
       );
       return memberIds.every((id) => departed.has(id));
     },
-    async redirectConsumers({ topicId }, partitions) {
+    async redirectConsumers({ topicId }, redirects) {
       const emptied = { kind: 'emptied', topicId, atMs: cluster.home.clock.nowMs() } as const;
-      await sharingIn(cluster)(
-        partitions.map(({ partition, startOffset }) => ({ ...emptied, partition, endOffset: startOffset })),
-      );
+      await sharingIn(cluster)(redirects.flatMap((each) => (each.endOffset > 0 ? { ...emptied, ...each } : [])));
       return true;
     },
 

@@ -8,6 +8,7 @@ import { deleteRecordsRequest, deleteRecordsResponse } from '../../../wire/schem
 import { TestkitError } from '../../public/errors.ts';
 import type { Input } from '../../public/operations.ts';
 import type { TrimmedPartition } from '../../public/topics.ts';
+import type { Redirect } from '../broker-insight.ts';
 import type { ClientSession } from '../client-session.ts';
 import type { ClusterClient, TopicMetadata } from '../cluster-client.ts';
 import { partitionError, testkitError } from '../request-errors.ts';
@@ -22,7 +23,8 @@ export const REPLICATION_TIMEOUT_MS = 5000;
 export interface TrimPlan {
   readonly topic: TopicMetadata;
   readonly partitions: TrimmedPartition[];
-  readonly redirectsConsumers: boolean;
+  /** The offsets up to which consumers are redirected, or null if they are not. */
+  readonly redirects: readonly Redirect[] | null;
 }
 
 export async function trimTopic(session: ClientSession, input: Input<'trimTopic'>): Promise<TrimmedPartition[]> {
@@ -46,13 +48,15 @@ export async function planTrim(session: ClientSession, input: Input<'trimTopic'>
     startOffset: Math.max(offset, startOffset),
     deleted: Math.max(offset - startOffset, 0),
   }));
-  return { topic, partitions, redirectsConsumers: input.redirectConsumers === true };
+  // With offset 0, a command prepares for the deletion of all records, which it then requests itself.
+  const redirects = targets.map(({ partition, offset, endOffset }) => ({ partition, endOffset: offset || endOffset }));
+  return { topic, partitions, redirects: input.redirectConsumers === true ? redirects : null };
 }
 
 export async function applyTrim(session: ClientSession, plan: TrimPlan): Promise<TrimmedPartition[]> {
   const { client } = session;
-  const { topic, partitions } = plan;
-  const leavesConsumers = plan.redirectsConsumers && !(await redirectConsumers(client, plan));
+  const { topic, partitions, redirects } = plan;
+  const leavesConsumers = redirects !== null && !(await redirectConsumers(client, topic, redirects));
   const pending = new Map(partitions.map(({ partition, startOffset }) => [partition, startOffset]));
   try {
     await client.retrying(() => deleteRecords(client, topic, pending));
@@ -73,12 +77,15 @@ export async function applyTrim(session: ClientSession, plan: TrimPlan): Promise
 }
 
 /** This comes before the deletion, because a busy consumer would otherwise get OFFSET_OUT_OF_RANGE in between. */
-async function redirectConsumers(client: ClusterClient, { topic, partitions }: TrimPlan): Promise<boolean> {
+async function redirectConsumers(
+  client: ClusterClient,
+  topic: TopicMetadata,
+  redirects: readonly Redirect[],
+): Promise<boolean> {
   if (client.insight?.redirectConsumers === undefined) return false;
   // Deleting nothing shows that the caller may delete, and that the topic allows it.
-  await client.retrying(() => deleteRecords(client, topic, new Map(partitions.map(({ partition }) => [partition, 0]))));
-  const used = partitions.filter(({ startOffset }) => startOffset > 0);
-  return client.insight.redirectConsumers({ name: topic.name!, topicId: topic.topicId }, used);
+  await client.retrying(() => deleteRecords(client, topic, new Map(redirects.map(({ partition }) => [partition, 0]))));
+  return client.insight.redirectConsumers({ name: topic.name!, topicId: topic.topicId }, redirects);
 }
 
 /** `pending` has the new start offsets by partition. Each partition that succeeds is removed from it. */

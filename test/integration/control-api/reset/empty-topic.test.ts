@@ -1,5 +1,6 @@
 import { Kafka, logLevel } from 'kafkajs';
-import { expect, it, onTestFinished } from 'vitest';
+import { expect, it, onTestFinished, vi } from 'vitest';
+import { httpInsight } from '../../../../src/cli/client/http-insight.ts';
 import { Broker } from '../../../../src/index.ts';
 import { clientCli } from '../../../support/clients/client-cli.ts';
 import { temporaryFolder } from '../../../support/processes.ts';
@@ -45,6 +46,28 @@ it('redirects after the command too, but not after a trim', async () => {
   expect(await fetched(kafka, 1)).toMatchObject({ error: 'NONE', firstOffset: 2 });
   await kafka.trimTopic('orders', { to: 'latest' });
   for (const offset of [1, 2]) expect(await fetched(kafka, offset)).toMatchObject({ error: 'OFFSET_OUT_OF_RANGE' });
+});
+
+it('lets the command redirect many partitions with one request', async () => {
+  const http = vi.fn(async () => []);
+  const redirects = [0, 1, 2].map((partition) => ({ partition, endOffset: partition + 1 }));
+  expect(await httpInsight(http).redirectConsumers({ name: 'orders', topicId: '' }, redirects)).toBe(true);
+  expect(http).toHaveBeenCalledOnce();
+});
+
+it('redirects in every partition after the command', async () => {
+  const kafka = await start({ topics: [{ name: 'orders', partitions: 2 }] });
+  await kafka.produce('orders', Array(2).fill({ value: 'a' }), { spread: true });
+  await cliOf(kafka)('topics empty orders');
+  expect(await fetched(kafka, 0)).toMatchObject({ error: 'NONE', firstOffset: null });
+});
+
+it('does not redirect in a partition that the command left alone', async () => {
+  const kafka = await start({ topics: [{ name: 'orders', partitions: 2 }] });
+  await kafka.produce('orders', Array(2).fill({ value: 'a' }), { spread: true });
+  await cliOf(kafka)('topics empty orders --partition 1');
+  await kafka.trimTopic('orders', { to: 'latest' });
+  expect(await fetched(kafka, 0)).toMatchObject({ error: 'OFFSET_OUT_OF_RANGE' });
 });
 
 it('redirects after a restart', async () => {
