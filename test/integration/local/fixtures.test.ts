@@ -48,6 +48,11 @@ test.each([{}, { brokers: 1 }])('the data of an earlier broker is reset only on 
   expect(await kafka.topics()).toEqual([]);
 });
 
+test('a reset that fails for another missing feature does not blame the data directory', async () => {
+  const plan = planOf({ schemaRegistry: false, reset: { schemas: true } });
+  await expect(newPool().acquire(plan, 'test')).rejects.toThrow('The schema registry is off');
+});
+
 test('a new data directory does not permit the reset of another one in log.dirs', async () => {
   const [used, dataDir] = [new UserProject().path, new UserProject().path];
   await (await Broker.start({ dataDir: used, port: 0, topics: ['kept'] })).stop();
