@@ -120,6 +120,9 @@ export class ApiClient {
       const decoded = call.decodeFailure?.(response) ?? null;
       if (decoded !== null) return decoded;
       failure = JSON.parse(body.toString());
+      // The registry refuses a login in its own format.
+      if (status === 401 && call.decodeFailure !== undefined && 'error_code' in failure)
+        failure = { code: 'OTTLA_NOT_AUTHENTICATED', message: failure.message, kafkaError: null };
       if (!failure.code.startsWith('OTTLA_')) throw new Error('the response is not an error of the API');
     } catch (cause) {
       const message = `${where} is an HTTP server, but not an Ottla broker (status ${status}). Use the broker's Kafka port.`;

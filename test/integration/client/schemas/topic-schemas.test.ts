@@ -210,6 +210,19 @@ describe('ottla produce', () => {
     expect(await kafka.records(topic)).toEqual([]);
   });
 
+  test('says how to log in to the registry of another host, which gets no password by default', async () => {
+    const broker = await started({
+      users: [{ username: 'app', password: 'secret' }],
+      topics: ['orders'],
+      schemas: { 'orders-value': { schema: ORDER } },
+    });
+    // This form of the loopback address looks like another host.
+    const other = clientCli('-b', `127.1:${broker.port}`, '--user', 'app:secret');
+    expect((await other('produce orders {"total":1}')).stderr).toMatch(/requires a login.*--sasl-mechanism PLAIN/);
+    await outputOf(other('produce orders {"total":12} --sasl-mechanism PLAIN'));
+    expect(await valuesOf('orders', broker)).toEqual([{ total: 12 }]);
+  });
+
   test('encodes for a user who may only write, and on an emulated release', async () => {
     const broker = await started({
       emulate: '2.8',
