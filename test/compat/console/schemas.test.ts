@@ -163,9 +163,8 @@ describe.skipIf(browser.kind === 'missing')(suiteTitle("the console's schemas", 
     await button(page, 'Produce').click();
     await expect.poll(() => field(page, 'Value').inputValue(), { timeout: 10_000 }).toMatch(/"id": 0,\s+"note": ""/);
     await press(page, 'Send the value without a schema');
-    await press(page, 'Encode with orders-key');
     await expect.poll(() => field(page, 'Key').inputValue(), { timeout: 10_000 }).toBe('""');
-    await field(page, 'Key').fill('"ann"');
+    await field(page, 'Key').fill('ann');
     await field(page, 'Value').fill('{"id": 9007199254740993, "note": 5}');
     await press(page, 'Encode with orders-value');
     await press(page, 'Produce');

@@ -164,6 +164,14 @@ describe('a produce call with a schema', () => {
     expect(callOf(inPrefix, { ...inHeader, bytes: NULL, encoding: null }).names).toEqual(['trace']);
   });
 
+  it.each([
+    ['3f-a', '3f-a'],
+    ['"a"', 'a'],
+    ['', null],
+  ])('takes the key %j as %j', (json, key) => {
+    expect(callOf(edited(inPrefix, { json }), inHeader).record.key).toBe(key);
+  });
+
   it('refuses what the call cannot express', () => {
     expect(() => callOf(inPrefix, edited(inHeader, { json: '1,"partition":2' }))).toThrow('The value must be JSON');
     expect(() => callOf(edited(inPrefix, { schema: '' }), inHeader)).toThrow('Choose a subject for the key');

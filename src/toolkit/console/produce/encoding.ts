@@ -57,6 +57,12 @@ export function outgoing({ bytes, encoding, stored }: PartDraft): Draft | Encodi
   return stored && fields.every((field) => encoding[field] === stored.encoding[field]) ? stored.bytes : encoding;
 }
 
+/** A key is usually text, which needs no quotes. As without a schema, an empty key is null. */
+export function jsonOf(part: Part, { json }: Encoding): string {
+  if (part === 'value' || /^\s*["[{]/.test(json) || jsonProblemOf(json) === null) return json;
+  return json === '' ? 'null' : JSON.stringify(json);
+}
+
 export function schemaHeaderOf(part: Part): string {
   return `__${part}_schema_id`;
 }
@@ -77,10 +83,11 @@ export function produceCallOf(record: RecordDraft): { query: URLSearchParams; bo
       continue;
     }
     if (sent.schema === '') throw new Error(`Choose a subject for the ${part}, or send it without a schema.`);
-    const problem = jsonProblemOf(sent.json);
+    const json = jsonOf(part, sent);
+    const problem = jsonProblemOf(json);
     if (problem !== null) throw new Error(`The ${part} must be JSON to be encoded with a schema: ${problem}.`);
     // The text is inserted as it is, because JSON.parse would round large integers.
-    members.push(`"${part}":${withoutWhitespace(sent.json)}`);
+    members.push(`"${part}":${withoutWhitespace(json)}`);
     query.set(`${part}Schema`, sent.schema);
     if (sent.message !== '') query.set(`${part}Message`, sent.message);
     if (!(sent.isMapped && sent.idIn === 'none')) places.add(sent.idIn);

@@ -9,7 +9,7 @@ import { isJson } from '../values/json-nodes.ts';
 import { jsonProblemOf } from '../values/pretty-json.ts';
 import { BytesInput, TextInput } from './bytes-input.tsx';
 import { NULL } from './draft.ts';
-import { type Encoding, outgoing, type Part, type PartDraft } from './encoding.ts';
+import { type Encoding, jsonOf, outgoing, type Part, type PartDraft } from './encoding.ts';
 
 export interface PartInputProps {
   readonly topic: string;
@@ -152,7 +152,7 @@ function EncodingInput(props: PartInputProps & { label: string; encoding: Encodi
 
       <small class="row muted">
         <span aria-live="polite">
-          <Text value={hintOf(draft, encoding)} />
+          <Text value={hintOf(draft, jsonOf(part, encoding))} />
         </span>
         {(isId || type !== undefined) && (
           <a class="end" href={link} target="_blank" rel="noreferrer">
@@ -164,7 +164,7 @@ function EncodingInput(props: PartInputProps & { label: string; encoding: Encodi
   );
 }
 
-function hintOf(draft: PartDraft, { json }: Encoding): string {
+function hintOf(draft: PartDraft, json: string): string {
   if (outgoing(draft) === draft.stored?.bytes) return 'The stored bytes are sent until you change something.';
   if (json.trim() === '') return 'Write JSON. A string needs quotes.';
   const problem = jsonProblemOf(json);
