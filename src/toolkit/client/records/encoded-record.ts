@@ -133,9 +133,13 @@ export function recordForSchemas(
   options: ProduceOptions,
   subject?: string,
 ): EncodedRecord {
-  const [key, keyInput] = contentOf(record, 'key', options, { subject, index });
-  const [value, valueInput] = contentOf(record, 'value', options, { subject, index });
-  return { ...encodeRecord({ ...record, key, value }, index, subject), keyInput, valueInput };
+  const { headers, partition, timestamp } = record;
+  const place = { subject, index };
+  const [key, keyInput] = contentOf(record.key, record.keySchema?.message, options.keySchema, place, 'key');
+  const [value, valueInput] = contentOf(record.value, record.valueSchema?.message, options.valueSchema, place, 'value');
+  // Spreading would take several times as long, and this runs for every record.
+  const content = { key, value, headers, partition, timestamp } as NewRecord;
+  return Object.assign(encodeRecord(content, index, subject), { keyInput, valueInput });
 }
 
 interface Place {
@@ -145,16 +149,15 @@ interface Place {
 
 /** A program does not know whether the topic has a schema, so a value gets a form for either case. */
 function contentOf(
-  record: NewRecord,
-  field: 'key' | 'value',
-  options: ProduceOptions,
+  content: unknown,
+  message: string | undefined,
+  namedSchema: ProduceOptions['keySchema'],
   place: Place,
+  field: 'key' | 'value',
 ): [Buffer | null, Input?] {
-  const content = record[field];
-  const message = record[`${field}Schema`]?.message;
   const withMessage = (input: Input): Input => (message === undefined ? input : { ...input, message });
   const tagged = (): Buffer => Buffer.from(jsonTextOf(content, nameOf(place, field)));
-  if (options[`${field}Schema`] !== undefined) {
+  if (namedSchema !== undefined) {
     const json = tagged();
     return json.toString('latin1', 0, 4) === 'null' ? [null] : [json, withMessage({ form: 'decoded' })];
   }

@@ -75,12 +75,16 @@ export class RecordEncoder {
     return this.#schemas.find((schema) => schema.field === field);
   }
 
+  mayAffect({ keyInput, valueInput }: EncodedRecord): boolean {
+    return this.#schemas.length > 0 || (keyInput?.needsSchema ?? valueInput?.needsSchema) !== undefined;
+  }
+
   /**
    * A key or value that is not encoded keeps its buffer. `name`, such as "line 3", replaces the index in error messages.
    * Call this through `afterLookups`, because an Any may name the type of another subject.
    */
   encode(record: EncodedRecord, index: number, name?: string): EncodedRecord {
-    if (this.#schemas.length === 0 && !record.keyInput?.needsSchema && !record.valueInput?.needsSchema) return record;
+    if (!this.mayAffect(record)) return record;
     const place = name === undefined ? `records[${index}].` : `${name}: `;
     let result = record;
     for (const field of FIELDS) {
@@ -165,6 +169,7 @@ export async function encodeWithSchemas(
     (field) => options[`${field}Message`] !== undefined || records.some((record) => needsLookup(record, field)),
   );
   const encoder = await RecordEncoder.create(session, topic, options, { ...writer, fields });
+  if (!records.some((record) => encoder.mayAffect(record))) return records;
 
   const budget = timeSlices(session);
   const results: EncodedRecord[] = [];
