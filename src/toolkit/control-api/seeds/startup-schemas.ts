@@ -8,9 +8,10 @@ import type { ClientSession } from '../../client/client-session.ts';
 import { REGISTRY_ERRORS } from '../../client/schemas/error-codes.ts';
 import { encodeWithSchemas, PROGRAM_WRITER } from '../../client/schemas/record-encoder.ts';
 import { hasErrorCode, RegistryApi } from '../../client/schemas/registry-api.ts';
-import { versionNumbers } from '../../client/schemas/registry-entries.ts';
+import { subjectVersion, versionNumbers } from '../../client/schemas/registry-entries.ts';
 import { carriedId } from '../../client/schemas/schema-ids.ts';
 import { lacksReference, registerSchema } from '../../client/schemas/subject-changes.ts';
+import { fieldsWithSubject } from '../../client/schemas/topic-subjects.ts';
 import { TestkitError } from '../../public/errors.ts';
 import type { RegisteredSchema } from '../../public/schemas.ts';
 import { startupEntries } from '../reset/startup-entries.ts';
@@ -88,11 +89,17 @@ export async function applySchemas(
 
   const seeds: Seed[] = [];
   for (const seed of content.seeds ?? []) {
-    seeds.push(
-      await encoded(session, seed, ids).catch(
-        rejectWith(`topics/${seed.topic}`, `The seed of topic ${quoted(seed.topic)}`),
-      ),
+    const result = await encoded(session, seed, ids).catch(
+      rejectWith(`topics/${seed.topic}`, `The seed of topic ${quoted(seed.topic)}`),
     );
+    seeds.push(result);
+    // A subject of the data directory that has encoded a seed must return with that seed.
+    for (const field of ['key', 'value'] as const) {
+      const subject = `${seed.topic}-${field}`;
+      if (ids.has(subject) || result.records.every((each, at) => each[field] === seed.records[at]![field])) continue;
+      if ((await fieldsWithSubject(session, seed.topic)).includes(field))
+        versions.push(await subjectVersion(new RegistryApi(session), subject));
+    }
   }
 
   return { schemas, schemaEntries: await startupEntries(session, versions), seeds };

@@ -259,7 +259,10 @@ test("a program's seed is encoded with a subject of the start or of the data dir
   const first = await started({ ephemeral: false, dataDir, schemas, topics: [{ name: 'orders', records }] });
   expect(await valuesOf('orders', first)).toEqual([{ total: 12 }, 'poison']);
   await first.stop();
-  const second = await started({ ephemeral: false, dataDir, topics: [{ name: 'later', records }] });
+  const config = { 'ottla.reset.enable': true };
+  const second = await started({ ephemeral: false, dataDir, config, topics: [{ name: 'later', records }] });
+  expect(await valuesOf('later', second)).toEqual([{ total: 12 }, 'poison']);
+  await second.reset({ schemas: true });
   expect(await valuesOf('later', second)).toEqual([{ total: 12 }, 'poison']);
 });
 
