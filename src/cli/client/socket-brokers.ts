@@ -2,6 +2,7 @@
  * Reaches the brokers of a cluster through sockets. The Kafka client retries a lost connection for many seconds, which
  * is right while a broker restarts. It is wrong if the settings can never work, so the first failures are diagnosed.
  */
+import { LOOKUP_CLIENT_ID } from '../../base/client-traits.ts';
 import { silentLogger } from '../../base/logger.ts';
 import { systemClock, systemRandom, systemTimer } from '../../base/system.ts';
 import { type Endpoint, formatEndpoint } from '../../config/listeners.ts';
@@ -81,6 +82,11 @@ export class SocketBrokers implements Brokers {
           const timeoutMs = this.#options.requestTimeoutMs ?? REQUEST_TIMEOUT_MS;
           const response = await connection.send(exchange, { timeoutMs, ...options });
           this.#responding = address;
+          // The broker now mutes the connection, and the command's own requests must not wait for a lookup's quota.
+          if (options.clientId === LOOKUP_CLIENT_ID && isThrottled(response.body)) {
+            this.#connections.delete(formatEndpoint(address));
+            connection.close();
+          }
           return response;
         } catch (error) {
           const problem = error instanceof NodeUnavailableError && !this.#isClosed ? await diagnose(error) : null;
@@ -122,4 +128,8 @@ export class SocketBrokers implements Brokers {
     }
     return connection;
   }
+}
+
+function isThrottled(body: unknown): boolean {
+  return ((body as { readonly throttleTimeMs?: number }).throttleTimeMs ?? 0) > 0;
 }

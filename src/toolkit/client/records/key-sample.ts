@@ -139,12 +139,17 @@ async function sampleLeader(
   if (tails.length === 0) return { records: [], isComplete: true };
 
   const offsets = new Map(tails.map(({ partition, offset }) => [partition, offset]));
-  const { responses } = await sendFetch(session.client, partitions[0]!.leader!, {
+  const { responses, throttleTimeMs } = await sendFetch(session.client, partitions[0]!.leader!, {
     topics: [{ topic: topic.name!, topicId: topic.topicId, offsets }],
     isolation: 'read_uncommitted',
     maxBytes: depth.bytes,
     partitionMaxBytes: depth.bytes,
   });
+  if (throttleTimeMs > 0 && responses.length === 0) {
+    const problem = `A quota prevents reading the keys of topic ${quoted(topic.name!)}, so new keys may be hashed as by java.`;
+    session.warn?.(`${problem} Set the partitioner if its producers use another.`);
+    return { records: [], isComplete: true };
+  }
   const records = await decodeTails(session, topic, responses[0]?.partitions ?? [], { offsets, bytesMax: depth.bytes });
   return { records, isComplete: records.length >= tails.reduce((sum, { count }) => sum + count, 0) };
 }

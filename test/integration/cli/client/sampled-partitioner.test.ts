@@ -155,3 +155,11 @@ test('a frozen broker does not hold up a write to another one', async () => {
   expect(await written(keys, cluster)).toEqual(placed('librdkafka', keys));
   expect(performance.now() - startMs).toBeLessThan(3000);
 });
+
+test('a quota on reading does not hold up a write', async () => {
+  await fill('librdkafka', recordsOf(KEYS, { value: 'x'.repeat(50_000) }));
+  await broker.setQuotas({ clientId: '<default>' }, { consumer_byte_rate: 1024 });
+  const startMs = performance.now();
+  expect(await cli('produce t v --key a')).toMatchObject({ exitCode: 0, stderr: expect.stringContaining('quota') });
+  expect(performance.now() - startMs).toBeLessThan(5000);
+});
