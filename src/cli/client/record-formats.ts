@@ -69,8 +69,8 @@ export class FormatDecoder extends RecordDecoder {
     this.#flags = flags;
   }
 
-  override steps(record: RecordContent): Steps<DecodedFields> {
-    return this.#withFormats(record, (rest) => super.steps(rest));
+  override steps(record: RecordContent, formatTimes?: boolean, namesRecords?: boolean): Steps<DecodedFields> {
+    return this.#withFormats(record, (rest) => super.steps(rest, formatTimes, namesRecords));
   }
 
   override shownSteps(record: RecordContent): Steps<DecodedFields> {

@@ -127,6 +127,10 @@ export interface ParsedSchema {
   example(message?: string): string | undefined;
   /** Returns the full name of a Protobuf message, by default the first. Throws a ValueError. */
   messageName?(message?: string): string;
+  /** The full name of an Avro schema that is a record. */
+  readonly recordName?: string | undefined;
+  /** Returns the form in which Avro encodes a value as the record of this name. Throws a ValueError if it has none. */
+  asRecord?(value: Json, name: string): Json;
   /** `message` names a Protobuf message. Throws a ValueError. */
   encode(value: Json, message?: string, findMessage?: MessageFinder): EncodedValue;
   /**

@@ -1,7 +1,10 @@
 /** Converts a record to the form in which the console receives it. */
+
 import type { BrowsedRecord, Content } from '../../public/browse.ts';
 import type { RecordData } from '../../public/records.ts';
+import type { RecordSchema } from '../../public/schemas.ts';
 import { recordSize } from '../records/fetched-batches.ts';
+import type { LineSchema } from '../schemas/record-decoder.ts';
 
 export interface RecordLimits {
   readonly keyBytes: number;
@@ -62,12 +65,13 @@ export function decodedSize({ key, value }: BrowsedRecord): number {
 
 function fieldOf(record: RecordData, field: 'key' | 'value', maxBytes: number): Content | null {
   const content = contentOf(record[field], maxBytes);
-  const [schema, decodeError] = [record[`${field}Schema`], record[`${field}Error`]];
+  const { name: _, ...schema }: Partial<LineSchema> = record[`${field}Schema`] ?? {};
+  const decodeError = record[`${field}Error`];
   const json = field === 'key' ? record.decodedKeyJson : record.decodedValueJson;
   return (
     content && {
       ...content,
-      ...(schema === undefined ? {} : { schema }),
+      ...(schema.id === undefined ? {} : { schema: schema as RecordSchema }),
       ...(json === undefined ? {} : decodedOf(json, maxBytes)),
       ...(decodeError === undefined ? {} : { decodeError }),
     }

@@ -30,6 +30,8 @@ export interface Input {
   readonly json?: Buffer;
   /** The Protobuf message as which it was read. */
   readonly message?: string;
+  /** The Avro record as which it was read. */
+  readonly recordName?: string;
   /** Says why it cannot be written without a schema, as the rest of a sentence that begins with the field. */
   readonly needsSchema?: string;
 }

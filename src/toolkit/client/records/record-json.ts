@@ -286,10 +286,10 @@ class RecordParser {
     const source = fields.get(name);
     const literal = fields.get(`${DECODED_NAMES[name]}Json`);
     const json = literal?.[0] === QUOTE ? yield* bytesOfLiteral(literal) : fields.get(DECODED_NAMES[name]);
-    const message = messageIn(fields.get(`${name}Schema`));
+    const names = namesIn(fields.get(`${name}Schema`));
     const given = (input: Input, content = bytes): [Buffer | null, Input] => [
       content,
-      message === undefined ? input : { ...input, message },
+      names === null ? input : { ...input, ...names },
     ];
 
     if (json !== undefined) {
@@ -371,10 +371,10 @@ function* topicOf(fields: Fields): Steps<string> {
   return literal?.[0] === QUOTE ? yield* textOfLiteral(literal) : '';
 }
 
-function messageIn(schema: Buffer | undefined): string | undefined {
-  if (schema?.[0] !== OPEN_OBJECT || schema.length > SCHEMA_BYTES_MAX) return undefined;
-  const { message } = JSON.parse(schema.toString());
-  return typeof message === 'string' ? message : undefined;
+function namesIn(schema: Buffer | undefined): Pick<Input, 'message' | 'recordName'> | null {
+  if (schema?.[0] !== OPEN_OBJECT || schema.length > SCHEMA_BYTES_MAX) return null;
+  const { message, name } = JSON.parse(schema.toString());
+  return { ...(typeof message === 'string' && { message }), ...(typeof name === 'string' && { recordName: name }) };
 }
 
 function isScalar(source: Buffer): boolean {

@@ -26,8 +26,13 @@ interface Payload {
 
 export type RecordContent = Pick<RecordData, 'topic' | 'key' | 'value' | 'rawHeaders'>;
 
+/** A printed line may go to another registry, in which only the name says which Avro record it holds. */
+export interface LineSchema extends RecordSchema {
+  readonly name?: string;
+}
+
 interface Decoded {
-  readonly schema?: RecordSchema;
+  readonly schema?: LineSchema;
   readonly json?: string;
   readonly error?: string;
 }
@@ -76,14 +81,15 @@ export class RecordDecoder {
   }
 
   /** Decodes without a promise for each record. The steps need a budget from `withLookups`. */
-  *steps(record: RecordContent, formatTimes = false): Steps<DecodedFields> {
+  *steps(record: RecordContent, formatTimes = false, namesRecords = false): Steps<DecodedFields> {
     if (isInternalTopic(record.topic)) return yield* decodeInternalRecord(record);
+    const options = { formatTimes, namesRecords };
     const fields: { -readonly [Name in keyof DecodedFields]: DecodedFields[Name] } = {};
-    const key = record.key === null ? null : yield* this.#decode('key', record.key, record, formatTimes);
+    const key = record.key === null ? null : yield* this.#decode('key', record.key, record, options);
     if (key?.schema !== undefined) fields.keySchema = key.schema;
     if (key?.json !== undefined) fields.decodedKeyJson = key.json;
     if (key?.error !== undefined) fields.keyError = key.error;
-    const value = record.value === null ? null : yield* this.#decode('value', record.value, record, formatTimes);
+    const value = record.value === null ? null : yield* this.#decode('value', record.value, record, options);
     if (value?.schema !== undefined) fields.valueSchema = value.schema;
     if (value?.json !== undefined) fields.decodedValueJson = value.json;
     if (value?.error !== undefined) fields.valueError = value.error;
@@ -93,7 +99,7 @@ export class RecordDecoder {
   /** Like `steps`, for a person, who also needs to see data that lacks an id although the topic has a subject. */
   *shownSteps(record: RecordContent, formatTimes = false): Steps<DecodedFields> {
     const { topic, rawHeaders } = record;
-    let fields = yield* this.steps(record, formatTimes);
+    let fields = yield* this.steps(record, formatTimes, true);
     for (const field of isInternalTopic(topic) ? [] : (['key', 'value'] as const)) {
       if (fields[`${field}Schema`] !== undefined || !lacksSchemaId(field, record[field], rawHeaders)) continue;
       while (!this.#fieldsNeedingIds.has(topic)) {
@@ -143,7 +149,7 @@ export class RecordDecoder {
     field: RecordField,
     bytes: Buffer,
     { topic, rawHeaders }: RecordContent,
-    formatTimes: boolean,
+    { formatTimes, namesRecords }: { formatTimes: boolean; namesRecords: boolean },
   ): Steps<Decoded | null> {
     const plain =
       plainPayload(field, bytes, this.#given) ??
@@ -166,7 +172,9 @@ export class RecordDecoder {
       }
       try {
         const findMessage = (fullName: string): ParsedSchema | undefined => this.#findMessage(found.subject, fullName);
-        return decoded(field, framed, found, { formatTimes, findMessage });
+        const result = decoded(field, framed, found, { formatTimes, findMessage });
+        const name = namesRecords ? found.parsed.recordName : undefined;
+        return name === undefined ? result : { ...result, schema: { ...result.schema!, name } };
       } catch (error) {
         if (!(error instanceof LookupNeeded)) throw error;
         this.#startLookup(error.lookUp);

@@ -16,7 +16,7 @@ import {
   SchemaError,
   ValueError,
 } from '../../schema-formats/parsed-schema.ts';
-import type { EncodedRecord } from '../records/encoded-record.ts';
+import type { EncodedRecord, Input } from '../records/encoded-record.ts';
 import type { TopicRecords } from '../records/producer.ts';
 import { type FieldSchema, fieldSchemas, type SchemaChoice } from './field-schemas.ts';
 import { ForeignIds } from './foreign-ids.ts';
@@ -95,7 +95,7 @@ export class RecordEncoder {
         continue;
       }
       const { prefix, idIn } = schema;
-      const { messagePath, payload } = this.#encoded(schema, json, record[`${field}Input`]?.message, place);
+      const { messagePath, payload } = this.#encoded(schema, json, record[`${field}Input`], place);
       // A copied record may have the header of its old schema, which would take precedence over the prefix.
       const headers = result.headers.filter(([header]) => header !== ID_HEADERS[field]);
       if (idIn === 'header') headers.push([ID_HEADERS[field], Buffer.concat([prefix, messagePath])]);
@@ -127,16 +127,18 @@ export class RecordEncoder {
   }
 
   /** `place` precedes the name of the field in an error message. */
-  #encoded(schema: FieldSchema, text: Buffer, ownMessage: string | undefined, place: string): EncodedValue {
+  #encoded(schema: FieldSchema, text: Buffer, input: Input | undefined, place: string): EncodedValue {
     const { field, parsed, findMessage, name, stored, isNamed } = schema;
     refuseEncryption(stored);
     const refusal = (problem: string): TestkitError =>
       invalid(`${place}${problem}${isNamed ? '' : ` ${this.#writer.bypass ?? ''}`}`.trim());
     try {
-      const message = messageOf(schema, ownMessage);
-      const value = parsedJson(text);
-      const hasTags = text.includes(TAG_PREFIX);
-      return parsed.encode(hasTags ? untagged(parsed.type, value) : value, message, findMessage);
+      const message = messageOf(schema, input?.message);
+      const json = parsedJson(text);
+      const value = text.includes(TAG_PREFIX) ? untagged(parsed.type, json) : json;
+      const recordName = input?.recordName;
+      const named = recordName === undefined ? undefined : parsed.asRecord?.(value, recordName);
+      return parsed.encode(named ?? value, message, findMessage);
     } catch (cause) {
       if (cause instanceof JsonLimitError) {
         const problem = `${place}${field} has ${cause.message}, which is the limit with a schema.`;

@@ -17,8 +17,9 @@ import type { RegisteredSchema } from '../../public/schemas.ts';
 import { startupEntries } from '../reset/startup-entries.ts';
 import { FolderReport } from './folder-report.ts';
 import { ExportedNames, loadExport, type SchemaExport } from './load-export.ts';
+import { readyTopic } from './load-seeds.ts';
 import { linkSchemas, type StartupSchema } from './schema-links.ts';
-import { recordName, type Seed } from './seed.ts';
+import { hasSchema, recordName, type Seed } from './seed.ts';
 
 export type { StartupSchema };
 
@@ -89,7 +90,7 @@ export async function applySchemas(
 
   const seeds: Seed[] = [];
   for (const seed of content.seeds ?? []) {
-    const result = await encoded(session, seed, ids).catch(
+    const result = await encoded(session, seed, ids, logger).catch(
       rejectWith(`topics/${seed.topic}`, `The seed of topic ${quoted(seed.topic)}`),
     );
     seeds.push(result);
@@ -135,12 +136,28 @@ async function warnOfLaterVersions(
 }
 
 /** A subject of this startup stands for the given schema, although a restart may find newer versions of it. */
-async function encoded(session: ClientSession, given: Seed, ids: ReadonlyMap<string, number>): Promise<Seed> {
+async function encoded(
+  session: ClientSession,
+  given: Seed,
+  ids: ReadonlyMap<string, number>,
+  logger: Logger,
+): Promise<Seed> {
   const { encoding, ...seed } = given;
   if (encoding === undefined) return given;
   const writer = encoding.isFromFile ? { bypass: 'To load it unencoded, give it in base64.' } : PROGRAM_WRITER;
   const nameOf = (index: number): string => recordName(seed, index);
-  const results = await encodeWithSchemas(session, { ...seed, nameOf }, encoding, { ...writer, ids });
+  const results = await encodeWithSchemas(session, { ...seed, nameOf }, encoding, { ...writer, ids }).catch(
+    async (error: unknown) => {
+      // The application may have registered a subject since the seed was stored, which must not lock its data away.
+      const isOfThisStart = hasSchema(encoding) || ids.has(`${seed.topic}-key`) || ids.has(`${seed.topic}-value`);
+      if (isOfThisStart || !(error instanceof TestkitError) || !(await wasWritten(session, seed.topic))) throw error;
+      logger.warn("the stored seed cannot be encoded with its topic's schema, so a reset writes it unencoded", {
+        topic: seed.topic,
+        error: error.message,
+      });
+      return seed.records;
+    },
+  );
 
   const carriesId = (['value', 'key'] as const)
     .map((field) => ({
@@ -151,6 +168,10 @@ async function encoded(session: ClientSession, given: Seed, ids: ReadonlyMap<str
     }))
     .find(({ index }) => index >= 0);
   return { ...seed, carriesId, records: results.map(({ keyInput, valueInput, origin, ...record }) => record) };
+}
+
+async function wasWritten(session: ClientSession, topic: string): Promise<boolean> {
+  return (await readyTopic(session, topic)).partitions.some(({ endOffset }) => endOffset !== 0);
 }
 
 function rejectWith(key: string, source: string, adviceOnReference = ''): (cause: unknown) => never {

@@ -1,4 +1,5 @@
 /** Avro, with the verdicts and the text of Avro's Java library, which is what Confluent's registry uses. */
+import { quoted } from '../../../base/phrases.ts';
 import type { Json } from '../../json/exact-json.ts';
 import {
   type ComparisonOptions,
@@ -13,6 +14,7 @@ import {
   SchemaError,
   type SchemaSource,
   type TextForm,
+  ValueError,
 } from '../parsed-schema.ts';
 import { type AvroType, isNamed, type NamedType } from './avro-types.ts';
 import { findIncompatibilities } from './compatibility.ts';
@@ -58,6 +60,23 @@ class AvroSchema implements ParsedSchema {
   get isString(): boolean {
     const types = this.#root.kind === 'union' ? this.#root.branches : [this.#root];
     return types.every(({ kind }) => kind === 'string' || kind === 'enum' || kind === 'null');
+  }
+
+  get recordName(): string | undefined {
+    return this.#root.kind === 'record' ? this.#root.name.full : undefined;
+  }
+
+  /** As in Avro's schema resolution, aliases count, and namespaces do not. */
+  asRecord(value: Json, name: string): Json {
+    const root = this.#root;
+    const records = (root.kind === 'union' ? root.branches : [root]).filter((type) => type.kind === 'record');
+    const simple = name.slice(name.lastIndexOf('.') + 1);
+    const found =
+      records.find((type) => type.name.full === name) ??
+      records.find((type) => [type.name, ...type.aliases].some((each) => each.simple === simple));
+    if (found !== undefined) return found === root ? value : new Map([[found.name.full, value]]);
+    const remedy = 'To convert it, remove the schema field of its line';
+    throw new ValueError('', `is a ${quoted(name)}, but the schema has no such record. ${remedy}`);
   }
 
   sortedText(): string {

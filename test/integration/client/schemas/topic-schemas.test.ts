@@ -185,6 +185,19 @@ describe('ottla produce', () => {
     expect((await cli(`produce ${mapped} --json`, { input })).stderr).toContain('the topic is mapped to');
   });
 
+  test('keeps the Avro record that a line names, or refuses it', async () => {
+    const [placed, cancelled] = ['Placed', 'Cancelled'].map((name) => ({ ...ORDER, name }));
+    const from = await topicWith(cancelled!);
+    await kafka.produce(from, [{ value: { total: 1 } }]);
+    const input = await lines(from, '--decode');
+
+    const [other, union] = [await topicWith(placed!), await topicWith([placed, cancelled])];
+    expect((await cli(`produce ${other} --json`, { input })).stderr).toMatch(/is a .*Cancelled.* no such record/);
+    await outputOf(cli(`produce ${union} --json`, { input }));
+    expect(await valuesOf(union)).toEqual([{ Cancelled: { total: 1 } }]);
+    await outputOf(cli(`produce ${await topicWith({ ...cancelled, namespace: 'archive' })} --json`, { input }));
+  });
+
   test('keeps a field that the Protobuf schema lacks, unless its number has another meaning', async () => {
     const schema = 'syntax = "proto3"; message Order { Item item = 1; } message Item { int32 count = 1; }';
     const [from, to] = [await topicWith(schema, { mapped: true }), await topicWith(schema, { mapped: true })];
@@ -264,6 +277,15 @@ test("a program's seed is encoded with a subject of the start or of the data dir
   expect(await valuesOf('later', second)).toEqual([{ total: 12 }, 'poison']);
   await second.reset({ schemas: true });
   expect(await valuesOf('later', second)).toEqual([{ total: 12 }, 'poison']);
+});
+
+test('a restart is not stopped by a stored seed that does not fit a subject of the application', async () => {
+  const topics = [{ name: 'orders', records: [{ value: { other: 1 } }] }];
+  const options = { ephemeral: false, dataDir: join(folder, 'stored'), topics };
+  const first = await started(options);
+  await first.registerSchema('orders-value', { schema: ORDER });
+  await first.stop();
+  expect(await valuesOf('orders', await started(options))).toEqual(['{"other":1}']);
 });
 
 test('nothing is encoded without a registry', async () => {
