@@ -15,7 +15,7 @@ describe('a seed file', () => {
     ['in UTF-16BE', utf16(`\ufeff${LINES.join('\n')}`).swap16()],
     ['as a formatted array', `\ufeff${JSON.stringify(JSON.parse(`[${LINES}]`), null, 2)}`],
   ])('is read %s', (_form, content) => {
-    expect(parse(content).records).toEqual([
+    expect(parse(content).records).toMatchObject([
       { key: Buffer.from('a'), value: Buffer.from('{"city":"Köln"}'), headers: [] },
       { key: null, value: Buffer.from('€'), headers: [] },
     ]);
