@@ -30,6 +30,18 @@ func TestReadsAndWaitsCountTheMatches(t *testing.T) {
 	failsWith(t, errorOf(shared.Records(ctx, "sales", RecordsOptions{Filter: "value.total >"})), CodeInvalidArgument)
 }
 
+func TestOnlyANamedTimeIsWaitedForAFirstMatch(t *testing.T) {
+	kafka := useSales(t)
+	const none = "value.total > 99"
+	start := time.Now()
+	equal(t, len(kafka.RecordsWith("sales", RecordsOptions{Filter: none})), 0)
+	equal(t, time.Since(start) < shared.waitTimeout, true)
+	start = time.Now()
+	equal(t, len(kafka.RecordsWith("sales", RecordsOptions{Filter: none, Timeout: 300 * time.Millisecond})), 0)
+	equal(t, time.Since(start) > 250*time.Millisecond, true)
+	failsWith(t, errorOf(shared.Records(ctx, "sales", RecordsOptions{Filter: "value.totl > 99"})), CodeInvalidArgument)
+}
+
 func TestAPageHasColumnsMatchesAndFailures(t *testing.T) {
 	kafka := useSales(t)
 	options := PageOptions{Filter: largeSale, OldestFirst: true, Columns: []string{"value.total", "value.note"}}

@@ -235,7 +235,8 @@ func quotedOrNull(content []byte) string {
 type RecordsOptions struct {
 	// AtLeast waits until there are this many records.
 	AtLeast int
-	// Timeout limits that wait. It defaults to the [WaitTimeout] option.
+	// Timeout limits that wait, and defaults to the [WaitTimeout] option. Without AtLeast, the call waits this long for a
+	// first record.
 	Timeout   time.Duration
 	Partition *int
 	// Max returns at most this many records, starting with the oldest.
@@ -284,6 +285,10 @@ func (b *Broker) Records(ctx context.Context, topic string, options RecordsOptio
 		"max":       options.Max,
 		"decode":    options.Decode,
 		"filter":    options.Filter,
+	}
+	if options.Timeout == 0 {
+		// With a count, even of 0, the default time does not make the call wait for a record.
+		parameters["atLeast"] = &options.AtLeast
 	}
 	parameters["keySchema"], parameters["keyMessage"] = options.KeySchema, options.KeyMessage
 	parameters["valueSchema"], parameters["valueMessage"] = options.ValueSchema, options.ValueMessage

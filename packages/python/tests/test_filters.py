@@ -22,6 +22,18 @@ def test_reads_and_waits_count_the_matches(ottla):
         ottla.records("orders", filter="value.total >")
 
 
+@pytest.mark.filterwarnings("ignore:The matches")
+def test_only_a_named_time_is_waited_for_a_first_match(ottla):
+    start = datetime.now()
+    assert ottla.records("retries") == []
+    assert datetime.now() - start < timedelta(seconds=ottla.timeout or 30)
+    start = datetime.now()
+    assert ottla.records("orders", filter="value.total > 99", timeout=0.3) == []
+    assert datetime.now() - start > timedelta(seconds=0.25)
+    with fails("OTTLA_INVALID_ARGUMENT", "totl is missing"):
+        ottla.records("orders", filter="value.totl > 99")
+
+
 def test_a_page_has_columns_matches_and_failures(ottla):
     page = ottla.browse_records("orders", filter=LARGE, order="oldest", columns=["value.total", "value.note"])
     assert [record.columns for record in page.records] == [["20", None], ["30", None]]

@@ -47,12 +47,13 @@ export interface RecordData extends RecordPosition, DecodedFields {
 export interface RecordsOptions extends PlainSchemas {
   /**
    * Returns only the records that match an expression of the filter language, such as `value.total > 10`, or for which a
-   * function returns true. A record on which either fails does not match. `atLeast` and `max` count the matches.
+   * function returns true. A record on which either fails does not match, and the call rejects if that is every value.
+   * `atLeast` and `max` count the matches.
    */
   readonly filter?: string | ((record: KafkaRecord) => unknown);
   /** Waits until the topic has this many records. By default, the call returns the records that exist now. */
   readonly atLeast?: number;
-  /** The time limit for `atLeast`. Defaults to 4000. */
+  /** The time limit for `atLeast`, by default 4000. Without `atLeast`, the call waits this long for a first record. */
   readonly timeoutMs?: number;
   /** Reads only this partition. */
   readonly partition?: number;

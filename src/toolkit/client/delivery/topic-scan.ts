@@ -1,4 +1,5 @@
 /** Opens a topic for the delivery check, and says which of its records the check cannot see. */
+import { pause } from '../../../base/abortable-waits.ts';
 import { quoted } from '../../../base/phrases.ts';
 import { TestkitError } from '../../public/errors.ts';
 import { EARLIEST, LATEST } from '../admin/log-offsets.ts';
@@ -10,28 +11,37 @@ import { partitionOffsets } from '../records/partition-requests.ts';
 import { awaitMarkers } from '../records/pending-markers.ts';
 import { Reader } from '../records/reader.ts';
 
+const TRANSACTION_POLL_MS = 50;
+
 export interface TopicScan {
   readonly reader: Reader;
+  /** Whether an open transaction hides records. */
+  readonly isBlocked: boolean;
   /** Call this after reading, because retention may delete records meanwhile. */
   hiddenRecords(): Promise<string[]>;
 }
 
-export async function openScan(session: ClientSession, topic: string): Promise<TopicScan> {
+/** Waits until `waitUntilMs` for the transactions that are open now. */
+export async function openScan(session: ClientSession, topic: string, waitUntilMs: number): Promise<TopicScan> {
   await awaitMarkers(session, topic);
   // These are read first, so that only an open transaction can make the reader end below them.
   const highWatermarks = await offsetsOf(session, topic, LATEST);
-  const reader = await Reader.open(session, { topic });
-  const blocked = reader.progress.filter(
-    ({ partition, endOffset }) => endOffset < (highWatermarks.get(partition) ?? 0),
-  );
+  const blockedOf = ({ progress }: Reader) =>
+    progress.filter(({ partition, endOffset }) => endOffset < (highWatermarks.get(partition) ?? 0));
+  let reader = await Reader.open(session, { topic });
+  while (blockedOf(reader).length > 0 && session.clock.monotonicMs() < waitUntilMs) {
+    await pause(session, TRANSACTION_POLL_MS);
+    reader = await Reader.open(session, { topic });
+  }
+  const blocked = blockedOf(reader).map(({ partition, endOffset }) => `${topic}-${partition} from offset ${endOffset}`);
+
   return {
     reader,
+    isBlocked: blocked.length > 0,
     async hiddenRecords() {
       const notes: string[] = [];
-      if (blocked.length > 0) {
-        const places = listed(blocked, ({ partition, endOffset }) => `${topic}-${partition} from offset ${endOffset}`);
-        notes.push(`An open transaction hides ${places}. Check again when it has ended.`);
-      }
+      if (blocked.length > 0)
+        notes.push(`An open transaction hides ${listed(blocked, String)}. Check again when it has ended.`);
       const trimmed = await trimmedStarts(session, topic);
       if (trimmed.length > 0) {
         const places = listed(trimmed, ([partition, offset]) => `${topic}-${partition} before offset ${offset}`);

@@ -14,6 +14,9 @@ import { shownId } from './record-ids.ts';
 import type { DeliveryHistory, RecordPath } from './record-path.ts';
 import { openScan } from './topic-scan.ts';
 
+/** This is below the 5 seconds that Jest and Vitest allow a test. */
+const TRANSACTION_WAIT_MS = 2000;
+
 export async function verifyDelivery(
   session: ClientSession,
   check: DeliveryCheck,
@@ -24,8 +27,11 @@ export async function verifyDelivery(
   const comparison = new Comparison(session, check);
   const { counts } = comparison;
   // The inputs' ends are fixed first, so that a record which arrives during the check does not count as lost.
-  const inputs = await Promise.all(from.map((topic) => openScan(session, topic)));
-  const outputs = await Promise.all(to.map((topic) => openScan(session, topic)));
+  const waitUntilMs = session.clock.monotonicMs() + TRANSACTION_WAIT_MS;
+  const inputs = await Promise.all(from.map((topic) => openScan(session, topic, waitUntilMs)));
+  // Under at-least-once, a hidden output cannot turn a pass into a violation.
+  const needsAllOutputs = guarantee === 'exactly-once';
+  const outputs = await Promise.all(to.map((topic) => openScan(session, topic, needsAllOutputs ? waitUntilMs : 0)));
   for (const { reader } of inputs) await comparison.readInputs(reader);
   for (const { reader } of outputs) await comparison.readOutputs(reader);
   await comparison.readIds(ids ?? []);
@@ -38,6 +44,12 @@ export async function verifyDelivery(
     (kind) => isForbidden[kind] && findings[kind].count > 0,
   );
   if (kinds.length === 0) {
+    if ([...inputs, ...(needsAllOutputs ? outputs : [])].some(({ isBlocked }) => isBlocked)) {
+      const problem = `Could not verify ${guarantee} delivery, because hidden records could violate it.`;
+      const remedy =
+        'If its producer has died, restart that producer, or end it with abortTransaction or "ottla transactions abort".';
+      throw new TestkitError('OTTLA_TIMEOUT', [problem, ...notes, remedy].join(' '));
+    }
     return { ...counts, repeated: findings.repeated.count, reordered: findings.reordered.count, notes };
   }
 

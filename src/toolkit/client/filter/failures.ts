@@ -1,6 +1,7 @@
 /** Counts the records on which a filter fails, so that an empty result can be explained. */
 import { counted } from '../../../base/phrases.ts';
 import type { FilterFailures } from '../../public/filters.ts';
+import type { RecordData } from '../../public/records.ts';
 
 /** A reason may quote the record, so there can be as many reasons as records. */
 export const REASONS_MAX = 5;
@@ -8,6 +9,8 @@ export const REASONS_MAX = 5;
 export class FailureCounts {
   #count: number;
   readonly #reasons: Map<string, number>;
+  #countBeforeRecord = 0;
+  readonly #values = { failed: 0, judged: 0 };
 
   constructor(earlier?: FilterFailures) {
     this.#count = earlier?.count ?? 0;
@@ -17,6 +20,17 @@ export class FailureCounts {
   get failures(): FilterFailures {
     const reasons = [...this.#reasons].map(([reason, count]) => ({ reason, count }));
     return { count: this.#count, reasons: reasons.sort((a, b) => b.count - a.count) };
+  }
+
+  /** A tombstone fails most filters, so it does not show whether one works. */
+  get hasFailedOnEveryValue(): boolean {
+    return this.#values.failed > 0 && this.#values.judged === 0;
+  }
+
+  /** Call this after the filter has seen a record. */
+  endRecord({ value }: Pick<RecordData, 'value'>): void {
+    if (value !== null) this.#values[this.#count > this.#countBeforeRecord ? 'failed' : 'judged']++;
+    this.#countBeforeRecord = this.#count;
   }
 
   add(reason: string): void {

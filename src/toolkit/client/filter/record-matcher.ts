@@ -24,11 +24,11 @@ export interface MatcherOptions {
 
 export class RecordMatcher {
   readonly text: TextSearch | null;
+  readonly counts: FailureCounts;
   readonly #filter: { expression: Expression; loader: VariableLoader } | FilterFunction | undefined;
   readonly #decodes: boolean;
   readonly #decoder: RecordDecoder;
   readonly #budget: SliceBudget;
-  readonly #failures: FailureCounts;
 
   /** Throws a TestkitError if the filter is not valid. */
   constructor(session: ClientSession, { filter, search = '', decode = false, decoder, failures }: MatcherOptions) {
@@ -36,7 +36,7 @@ export class RecordMatcher {
     this.#decodes = decode;
     this.#decoder = decoder ?? new RecordDecoder(session);
     this.#budget = this.#decoder.withLookups(timeSlices(session));
-    this.#failures = new FailureCounts(failures);
+    this.counts = new FailureCounts(failures);
     if (typeof filter === 'string') {
       const expression = new Expression(filter, 'filter');
       this.#filter = { expression, loader: new VariableLoader([expression], this.#decoder, session.clock) };
@@ -44,7 +44,7 @@ export class RecordMatcher {
   }
 
   get failures(): FilterFailures {
-    return this.#failures.failures;
+    return this.counts.failures;
   }
 
   /** Whether any record of the topic may have a decoded form. The steps need a budget as `matches` does. */
@@ -72,14 +72,14 @@ export class RecordMatcher {
     if (filter === undefined) return true;
     if (typeof filter === 'function') {
       const decoded = this.#decodes ? yield* this.#decoder.steps(record) : null;
-      return passes(filter, { ...record, ...decoded }, this.#failures);
+      return passes(filter, { ...record, ...decoded }, this.counts);
     }
     const variables = yield* filter.loader.load(record);
     const result = filter.expression.evaluate(variables);
     if (result === true) return true;
-    if (result instanceof Failure) this.#failures.add(result.reason);
-    else if (result !== false) this.#failures.add('the result is not true or false');
-    else if (variables.doubt !== undefined) this.#failures.add(reasonOf(variables.doubt));
+    if (result instanceof Failure) this.counts.add(result.reason);
+    else if (result !== false) this.counts.add('the result is not true or false');
+    else if (variables.doubt !== undefined) this.counts.add(reasonOf(variables.doubt));
     return false;
   }
 
@@ -87,6 +87,7 @@ export class RecordMatcher {
     const matches: RecordData[] = [];
     for (const record of records) {
       if (yield* this.matches(record)) matches.push(record);
+      this.counts.endRecord(record);
       yield;
     }
     return matches;

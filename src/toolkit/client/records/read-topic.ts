@@ -5,7 +5,7 @@ import { errorMessage } from '../../../base/error-text.ts';
 import { counted, quoted } from '../../../base/phrases.ts';
 import { runTimeSliced, type Steps } from '../../../base/steps.ts';
 import { timeSlices } from '../../../base/time-slices.ts';
-import { TestkitError } from '../../public/errors.ts';
+import { invalid, TestkitError } from '../../public/errors.ts';
 import type { FilterFailures } from '../../public/filters.ts';
 import type { Input } from '../../public/operations.ts';
 import type { RecordData } from '../../public/records.ts';
@@ -14,15 +14,15 @@ import { locate, logRanges } from '../admin/log-offsets.ts';
 import { partitionName } from '../admin/phrases.ts';
 import { PollTimeoutError } from '../admin/polling.ts';
 import type { ClientSession } from '../client-session.ts';
-import { failuresSentence } from '../filter/failures.ts';
+import { type FailureCounts, failuresSentence } from '../filter/failures.ts';
 import { RecordMatcher } from '../filter/record-matcher.ts';
 import { isRetriable, requestError } from '../request-errors.ts';
 import { checkPlainSchemas } from '../schemas/field-schemas.ts';
 import { decodedLength, RecordDecoder } from '../schemas/record-decoder.ts';
 import { defaultWaitMs, WAIT_DEFAULT_MS } from '../wait-timeouts.ts';
 import { recordSize } from './fetched-batches.ts';
-import { awaitMarkers } from './pending-markers.ts';
-import { Reader } from './reader.ts';
+import { awaitMarkers, blockedSentence } from './pending-markers.ts';
+import { Reader, type ReadOptions } from './reader.ts';
 import { overheadOf, RecordCollection } from './record-collection.ts';
 
 type Query = Input<'records'>;
@@ -71,6 +71,11 @@ export function assertCounts({ atLeast = 0, max }: Query): void {
   throw new TestkitError('OTTLA_INVALID_ARGUMENT', `max (${max}) must not be less than atLeast (${atLeast}).`);
 }
 
+/** A call that names a time and no count waits that long for a first match, and may end without one. */
+export function wantedCount({ atLeast, timeoutMs }: Query): number {
+  return atLeast ?? (timeoutMs === undefined ? 0 : 1);
+}
+
 async function readInto<Result extends Sink>(
   session: ClientSession,
   given: Query,
@@ -79,6 +84,7 @@ async function readInto<Result extends Sink>(
   const { clock } = session;
   const { atLeast = 0, timeoutMs = defaultWaitMs(session) } = given;
   const query = { ...given, timeoutMs };
+  const wanted = wantedCount(given);
   const matcher =
     query.filter === undefined
       ? null
@@ -88,16 +94,18 @@ async function readInto<Result extends Sink>(
   for (;;) {
     const sink = newSink();
     try {
-      await collect(session, query, { sink, matcher, remainingMs });
+      const hidden = await collect(session, query, { sink, matcher, wanted, remainingMs });
       // A wait that has succeeded has no result that could be incomplete.
-      if (sink instanceof RecordCollection && matcher?.failures.count)
-        session.warn?.(failuresWarning(query, matcher.failures));
+      if (!(sink instanceof RecordCollection)) return sink;
+      const warnings = [...(matcher === null ? [] : filterWarnings(query, matcher.counts, sink.count)), ...hidden];
+      if (warnings.length > 0) session.warn?.(warnings.join(' '));
       return sink;
     } catch (error) {
       const isMissing = error instanceof TestkitError && error.code === 'OTTLA_NOT_FOUND';
-      if (atLeast === 0 || !(isMissing || isRetriable(error))) throw error;
+      if (wanted === 0 || !(isMissing || isRetriable(error))) throw error;
       // The application may create the topic, or create it again, at any time before the deadline.
       if (remainingMs() === 0) {
+        if (atLeast === 0) throw error;
         const sentences = [(error as TestkitError).message, ...(await failedWrites(session, query.topic))];
         throw recordsTimeout(query, sink.count, sentences);
       }
@@ -106,21 +114,26 @@ async function readInto<Result extends Sink>(
   }
 }
 
-async function collect(
-  session: ClientSession,
-  query: Query,
-  { sink, matcher, remainingMs }: { sink: Sink; matcher: RecordMatcher | null; remainingMs: () => number },
-): Promise<void> {
+interface Collecting {
+  readonly sink: Sink;
+  readonly matcher: RecordMatcher | null;
+  readonly wanted: number;
+  readonly remainingMs: () => number;
+}
+
+/** Returns a sentence if an open transaction hides records that the caller would otherwise take for absent. */
+async function collect(session: ClientSession, query: Query, collecting: Collecting): Promise<string[]> {
+  const { sink, matcher, wanted, remainingMs } = collecting;
   const { topic, partition, isolation, atLeast = 0, timeoutMs = WAIT_DEFAULT_MS } = query;
   const options = { topic, isolation, partitions: partition === undefined ? undefined : [partition] };
-  const retryMs = (): number => (atLeast > 0 ? remainingMs() : timeoutMs);
-  await awaitMarkers(session, topic);
-  const reader = await Reader.open(session, { ...options, follow: atLeast > 0 }, retryMs());
+  const retryMs = (): number => (wanted > 0 ? remainingMs() : timeoutMs);
+  let blocked = await awaitMarkers(session, topic);
+  const reader = await Reader.open(session, { ...options, follow: wanted > 0 }, retryMs());
   let readCount = 0;
   // The time limit applies to waiting. Records that already exist are read even if that takes longer.
-  while (!reader.isCaughtUp || sink.count < atLeast) {
+  while (!reader.isCaughtUp || sink.count < wanted) {
     const isLate = reader.isCaughtUp && remainingMs() === 0;
-    let records = await reader.poll({ waitMs: atLeast > 0 ? remainingMs() : timeoutMs, retryMs: retryMs() });
+    let records = await reader.poll({ waitMs: retryMs(), retryMs: retryMs() });
     readCount += records.length;
     // The next poll is about as large as this one, and records that are not kept must count too.
     const pollBytes = sink instanceof RecordCollection && matcher === null ? 0 : memoryOf(records);
@@ -128,14 +141,35 @@ async function collect(
     if (matcher !== null) records = (await matcher.select(records)).map(detached);
     for (const finished of sink.add(records, reader)) reader.stopReading(finished);
     session.onResultBytes?.(sink.memoryBytes + pollBytes);
-    if (isLate && sink.count < atLeast) {
-      const searched = matcher === null ? [] : searchSentences(readCount, matcher.failures);
-      const observed = observations(reader);
-      if (observed.length === 0 && readCount === 0) observed.push(...(await deletions(session, topic, reader)));
-      const sentences = [...searched, ...observed, ...(await failedWrites(session, topic))];
-      throw recordsTimeout(query, sink.count, sentences);
+    if (!isLate || sink.count >= wanted) continue;
+    if (atLeast === 0) {
+      // One poll covers only one leader, and an empty result must cover all that existed at the deadline.
+      blocked = await awaitMarkers(session, topic);
+      await readRest(session, reader, options, async (rest) => {
+        sink.add(matcher === null ? rest : (await matcher.select(rest)).map(detached), reader);
+      });
+      break;
     }
+    const searched = matcher === null ? [] : searchSentences(readCount, matcher.failures);
+    const observed = observations(reader);
+    if (observed.length === 0 && readCount === 0) observed.push(...(await deletions(session, topic, reader)));
+    throw recordsTimeout(query, sink.count, [...searched, ...observed, ...(await failedWrites(session, topic))]);
   }
+
+  const hidden = blocked.filter(([each]) => each === (partition ?? each));
+  const isSatisfied = sink.count >= (wanted || (query.max ?? Number.POSITIVE_INFINITY));
+  return isSatisfied || isolation === 'read_uncommitted' || hidden.length === 0 ? [] : [blockedSentence(topic, hidden)];
+}
+
+async function readRest(
+  session: ClientSession,
+  { progress }: Reader,
+  options: ReadOptions,
+  add: (records: RecordData[]) => Promise<void>,
+): Promise<void> {
+  const offsets = new Map(progress.map(({ partition, offset }) => [partition, offset]));
+  const reader = await Reader.open(session, { ...options, from: { offsets } }, WAIT_DEFAULT_MS);
+  while (!reader.isCaughtUp) await add(await reader.poll({ retryMs: WAIT_DEFAULT_MS }));
 }
 
 export function memoryOf(records: readonly RecordData[]): number {
@@ -149,8 +183,17 @@ export function detached(record: RecordData): RecordData {
   return { ...record, key: copy(record.key), value: copy(record.value), rawHeaders };
 }
 
-export function failuresWarning({ topic }: Query, failures: FilterFailures): string {
-  return `The matches in topic ${quoted(topic)} may be incomplete. ${failuresSentence(failures)}`;
+/** Throws if an empty result would say nothing about the records, because the filter could judge none of them. */
+export function filterWarnings({ topic, filter }: Query, counts: FailureCounts, matchCount: number): string[] {
+  const sentence = failuresSentence(counts.failures);
+  if (sentence === null) return [];
+  if (matchCount > 0 || !counts.hasFailedOnEveryValue)
+    return [`The matches in topic ${quoted(topic)} may be incomplete. ${sentence}`];
+  const guard =
+    typeof filter === 'string' ? 'has(value.total) && value.total > 10' : 'record.json()?.order?.total > 10';
+  throw invalid(
+    `The filter could judge no value in topic ${quoted(topic)}. ${sentence} Correct it, or guard a field that may be absent, as in ${guard}.`,
+  );
 }
 
 export function searchSentences(readCount: number, failures: FilterFailures): string[] {

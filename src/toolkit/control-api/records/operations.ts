@@ -53,7 +53,12 @@ export const recordOperations = {
         topic: topicField(),
         filter: filterOrFunction(),
         atLeast: optional(integer(0, RECORDS_MAX), 'Waits until the topic exists and has this many records.'),
-        timeoutMs: v.pipe(timeoutField(), v.description('The time limit for atLeast, in milliseconds.')),
+        timeoutMs: v.pipe(
+          timeoutField(),
+          v.description(
+            'The time limit for atLeast, in milliseconds. Without atLeast, the call waits this long for a first record.',
+          ),
+        ),
         partition: optional(integer(0, PARTITION_MAX), 'Reads only this partition.'),
         max: optional(integer(1, RECORDS_MAX), 'Returns at most this many records, starting with the oldest.'),
         isolation: optional(

@@ -3,7 +3,13 @@ import type { Clock } from '../../../base/clock.ts';
 import { checkedInput } from '../../client/checked-input.ts';
 import { FailureCounts } from '../../client/filter/failures.ts';
 import { type FilterFunction, passes } from '../../client/filter/function-filter.ts';
-import { assertCounts, failuresWarning, recordsTimeout, searchSentences } from '../../client/records/read-topic.ts';
+import {
+  assertCounts,
+  filterWarnings,
+  recordsTimeout,
+  searchSentences,
+  wantedCount,
+} from '../../client/records/read-topic.ts';
 import { WAIT_DEFAULT_MS } from '../../client/wait-timeouts.ts';
 import { TestkitError } from '../../public/errors.ts';
 import type { Backend, Input } from '../../public/operations.ts';
@@ -23,21 +29,31 @@ async function filteredLocally(
 ): Promise<RecordData[]> {
   assertCounts(query);
   const { filter, atLeast = 0, max, timeoutMs = WAIT_DEFAULT_MS, ...source } = query;
+  const wanted = wantedCount(query);
   const deadlineMs = clock.monotonicMs() + timeoutMs;
-  for (;;) {
-    const { records, problems } = await existingRecords(read({ ...source, timeoutMs }), atLeast > 0);
+  for (let knownCount = 0; ; ) {
+    const remainingMs = Math.ceil(deadlineMs - clock.monotonicMs());
+    const isLast = wanted === 0 || remainingMs <= 0;
+    // Only the last download warns of hidden records, because it waits for none.
+    const wait = isLast
+      ? { atLeast: 0, timeoutMs }
+      : { atLeast: knownCount + 1, timeoutMs: Math.min(POLL_MS, remainingMs) };
+    const download = read({ ...source, ...wait });
+    const { records, problems } = await existingRecords(download, !isLast || atLeast > 0);
+    knownCount = records.length;
+
     const counts = new FailureCounts();
-    const matches = records.filter((record) => passes(filter, record, counts));
-    if (matches.length >= atLeast) {
-      if (counts.failures.count > 0) warnCaller(failuresWarning(query, counts.failures));
+    const matches = records.filter((record) => {
+      const isMatch = passes(filter, record, counts);
+      counts.endRecord(record);
+      return isMatch;
+    });
+    if (matches.length >= (isLast ? atLeast : wanted)) {
+      for (const warning of filterWarnings(query, counts, matches.length)) warnCaller(warning);
       return matches.slice(0, max);
     }
-    const remainingMs = Math.ceil(deadlineMs - clock.monotonicMs());
-    if (remainingMs <= 0) {
+    if (isLast)
       throw recordsTimeout(query, matches.length, [...searchSentences(records.length, counts.failures), ...problems]);
-    }
-    // This call only waits. The next download reports any lasting error.
-    await read({ ...source, atLeast: records.length + 1, timeoutMs: Math.min(POLL_MS, remainingMs) }).catch(() => null);
   }
 }
 
@@ -49,7 +65,8 @@ async function existingRecords(
     return { records: await download, problems: [] };
   } catch (error) {
     if (!(error instanceof TestkitError)) throw error;
-    if (waits && error.code === 'OTTLA_NOT_FOUND') return { records: [], problems: [error.message] };
+    if (waits && (error.code === 'OTTLA_NOT_FOUND' || error.code === 'OTTLA_TIMEOUT'))
+      return { records: [], problems: [error.message] };
     if (error.code !== 'OTTLA_LIMIT_EXCEEDED') throw error;
     const advice = 'A function needs all records, whatever max is. An expression as the filter has no such limit.';
     throw new TestkitError(error.code, `${error.message} ${advice}`);

@@ -56,8 +56,11 @@ describe.each(['cluster', 'remote broker'] as const)('a filter on a %s', (kind) 
   it('warns of an empty result only if it failed on a record', async () => {
     expect(await kafka.records('orders', { filter: 'has(value.total) && value.total > 99' })).toEqual([]);
     expect(warnings).toEqual([]);
-    expect(await kafka.records('orders', { filter: 'value["合計"] > 10' })).toEqual([]);
-    expect(warnings).toEqual([expect.stringContaining('is missing (3)')]);
+    await expect(kafka.records('orders', { filter: 'value["合計"] > 10' })).rejects.toThrow('is missing (3)');
+    expect(await kafka.records('orders', { filter: 'offset == 0 && partition == 0 && value["合計"] > 10' })).toEqual(
+      [],
+    );
+    expect(warnings).toEqual([expect.stringContaining('failed on 1 record')]);
   });
 
   it('reads a Long as stored, although it resembles the prefix of a schema', async () => {
@@ -78,16 +81,17 @@ describe.each(['cluster', 'remote broker'] as const)('a filter on a %s', (kind) 
     expect(decoded.filter(({ decodedKey }) => decodedKey?.m !== undefined)).toHaveLength(512);
     await kafka.verifyDelivery({ from: 'longs', id: { expression: 'int64(key)' }, ids });
     expect(warnings).toEqual([]);
-    await kafka.records('longs', { filter: `key == ${ids[0]}` });
-    expect(warnings).toEqual([expect.stringMatching(/failed on 1,?000 records.*int64/)]);
+    await expect(kafka.records('longs', { filter: `key == ${ids[0]}` })).rejects.toThrow(
+      /failed on 1,?000 records: binary data/,
+    );
   });
 
   it('does not pass over a value that it could not decode', async () => {
     await kafka.produce('unknown', [{ value: Buffer.from('000000ffff02', 'hex') }]);
-    for (const filter of ['has(value.total)', 'valueText.contains("total")', 'value == null']) {
-      expect(await kafka.records('unknown', { filter })).toEqual([]);
+    for (const filter of ['has(value.total)', 'valueText.contains("total")']) {
+      await expect(kafka.records('unknown', { filter })).rejects.toThrow('no schema with the id');
     }
-    expect(warnings).toEqual(Array(2).fill(expect.stringContaining('no schema with the id 65535')));
+    expect(await kafka.records('unknown', { filter: 'value == null' })).toEqual([]);
   });
 
   it('is a condition of waitFor', async () => {

@@ -74,18 +74,20 @@ class RecordsApi(BaseApi):
     ) -> list[Record]:
         """Reads a topic's committed records from the start, without a group. `at_least` waits for that many.
 
+        With a `timeout` and no `at_least`, the call returns at the first record, or empty after that time.
         `filter` is an expression such as `value.total > 10`. `at_least` and `max` then count the matches.
         Keys and values that have a schema are decoded, unless `decode` is False.
         With `schema_id_in="none"`, `key_schema` and `value_schema` decode records that have no schema id.
         """
-        if at_least:
-            refuse_to_block("records(at_least=...)", "ottla.aio.records(...)")
+        if at_least or (at_least is None and timeout):
+            refuse_to_block("records(at_least=...)" if at_least else "records(timeout=...)", "ottla.aio.records(...)")
         found = self._port.call(
             "records",
             list[Any],
             topic=topic,
             filter=filter,
-            at_least=at_least,
+            # With a count, even of 0, the default time does not make the call wait for a record.
+            at_least=0 if at_least is None and timeout is None else at_least,
             timeout_ms=self._timeout_ms(timeout),
             partition=partition,
             max=max,

@@ -7,7 +7,7 @@ public final class RecordQuery extends Fields {
   /** Selects all committed records that exist now. */
   public RecordQuery() {}
 
-  /** Limits the wait for {@link #atLeast}. The default is 30 seconds. */
+  /** Limits the wait for {@link #atLeast}, by default to 30 seconds. Without that, it is the wait for a first record. */
   public RecordQuery timeout(Duration timeout) {
     set("timeoutMs", timeout);
     return this;

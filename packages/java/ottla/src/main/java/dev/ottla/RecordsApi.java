@@ -49,6 +49,10 @@ public sealed interface RecordsApi permits ControlApi {
   /** Reads a topic from the start. Partitions are merged by timestamp, and each keeps its order. */
   default List<KafkaRecord> records(String topic, RecordQuery query) {
     Map<String, Object> parameters = withTimeout(query);
+    // With a count, even of 0, the default time does not make the call wait for a record.
+    if (!query.toJson().containsKey("timeoutMs")) {
+      parameters.putIfAbsent("atLeast", 0);
+    }
     parameters.put("encoding", "base64");
     List<?> records = (List<?>) http(this).get(topicPath(topic) + "/records", parameters);
     return records.stream().map(KafkaRecord::fromJson).toList();

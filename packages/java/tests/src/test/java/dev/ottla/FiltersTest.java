@@ -43,6 +43,18 @@ class FiltersTest {
   }
 
   @Test
+  void waitsOnlyANamedTimeForAFirstMatch(Ottla kafka) {
+    RecordQuery none = new RecordQuery().filter("value.total > 99");
+    Instant start = Instant.now();
+    assertEquals(List.of(), kafka.records("orders", none));
+    assertTrue(Instant.now().isBefore(start.plusSeconds(30)));
+    start = Instant.now();
+    assertEquals(List.of(), kafka.records("orders", none.timeout(Duration.ofMillis(300))));
+    assertTrue(Instant.now().isAfter(start.plusMillis(250)));
+    assertFails("OTTLA_INVALID_ARGUMENT", "totl", () -> kafka.records("orders", new RecordQuery().filter("value.totl > 99")));
+  }
+
+  @Test
   void returnsColumnsMatchesAndFailures(Ottla kafka) {
     PageQuery query = new PageQuery().filter(LARGE).oldestFirst().columns("value.total", "value.note");
     RecordPage page = kafka.browseRecords("orders", query);
