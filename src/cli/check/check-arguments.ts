@@ -81,7 +81,8 @@ export function defineCheck(
         .argParser(timeoutMs)
         .default(TIMEOUT_MS, '60'),
     )
-    .option('--strict', 'make a PASS that left something untested INCONCLUSIVE')
+    .option('--strict', 'be INCONCLUSIVE if something was left untested (default)')
+    .option('--no-strict', 'PASS despite the gaps that the result lists')
     .option('--fail-on-warning', 'FAIL if the service stalls or does not stop cleanly')
     .option('--json', 'print the result as JSON');
 

@@ -57,7 +57,7 @@ function specOf({ delivery, flags }: CheckArguments): CheckSpec {
     keyFormat,
     poison,
     hasTombstone: tombstone,
-    isStrict: strict,
+    acceptsGaps: strict === false,
     failsOnWarning: failOnWarning,
   };
 }

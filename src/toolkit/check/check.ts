@@ -6,7 +6,7 @@
  * A record is lost only if the service has promised it, the process that took it is dead, a new process has delivered
  * later records, and Kafka holds it nowhere else. A lag of 0 decides nothing.
  *
- * A fault that met no real work proves nothing, so a missed experiment turns PASS into INCONCLUSIVE. The run without
+ * A fault that met no real work proves nothing, so a missed experiment is a gap, which prevents a PASS. The run without
  * faults comes first, because it measures the pace and the commit interval by which the others wait.
  */
 import { counted } from '../../base/phrases.ts';
@@ -36,8 +36,6 @@ import { stalled } from './warnings.ts';
 
 interface Judged extends Outcome {
   readonly finding?: Finding;
-  /** A violation that does not fail the check. */
-  readonly harm?: Violation;
 }
 
 /** Rejects only for invalid input. The service is dead afterwards. */
@@ -71,7 +69,6 @@ class Check {
   async #runAll(): Promise<Finding> {
     const trial = this.#trial;
     const last: (readonly [Experiment, Round])[] = [];
-    const excused: string[] = [];
     for (const experiment of [noFaults, ...EXPERIMENTS]) {
       const { name } = experiment;
       const plan = await experiment.plan(trial);
@@ -80,68 +77,66 @@ class Check {
         this.#results.set(experiment, { name, ...plan });
         continue;
       }
-      const isLenient = experiment.failsOnlyByLoss?.(trial) ?? false;
-      const { isMet, description, finding } = await this.#runRounds(experiment, plan.rounds, isLenient);
+      const { isMet, description, finding } = await this.#runRounds(experiment, plan.rounds).catch((error: unknown) => {
+        // Any earlier experiment would leave the later ones untried.
+        if (experiment === EXPERIMENTS.at(-1) && hasStopped(error)) return undecided(error);
+        throw error;
+      });
       this.#results.set(experiment, { name, state: finding ? 'failed' : isMet ? 'met' : 'missed', description });
       if (finding !== undefined) return finding;
-      if (isLenient) excused.push(name);
-      else assertNamed(trial, experiment);
+      assertNamed(trial, experiment);
       await plan.verify?.();
       last.push(...(plan.lastRounds ?? []).map((round) => [experiment, round] as const));
     }
-    const usedOutputs = trial.outputs.counts(trial.progress.cases).map(({ name }) => name);
     const finding = await this.#runLast(last);
     if (finding !== undefined) return finding;
-    const pass = passOf(trial, { usedOutputs, retriedMs: this.#retriedMs });
-    return conclude([...this.#results.values()], { ...pass, excused, isStrict: trial.spec.isStrict === true });
+    const pass = await passOf(trial, this.#retriedMs);
+    return conclude([...this.#results.values()], { ...pass, acceptsGaps: trial.spec.acceptsGaps === true });
   }
 
-  async #runRounds(experiment: Experiment, rounds: readonly Round[], isLenient: boolean): Promise<Judged> {
+  async #runRounds(experiment: Experiment, rounds: Iterable<Round>): Promise<Judged> {
     const outcomes: Judged[] = [];
     try {
       for (const round of rounds) {
-        let judged = await this.#runRound(experiment, round, isLenient);
-        if (!judged.isMet && !judged.finding && !round.isOptional)
-          judged = await this.#runRound(experiment, round, isLenient);
+        const judged = await this.#attempt(experiment, round, false);
         if (judged.finding) return judged;
         if (judged.isMet || !round.isOptional) outcomes.push(judged);
       }
     } catch (error) {
       if (!(error instanceof Inconclusive)) throw error;
-      if (isLenient) return { isMet: false, description: `It was not decided, because ${error.message}` };
       const mayBlameInput = hasStopped(error) && experiment !== noFaults && this.#trial.feeder.redelivers;
       if (!mayBlameInput || unreachable(this.#trial.dependencies)) throw error;
       return { isMet: true, ...(await explainStuckService(this.#trial, experiment, error)) };
     }
-    const sentences = outcomes.flatMap(({ description, harm }) =>
-      harm ? [description, `It lost nothing, but ${harmText(harm)}, which fails with --strict.`] : description,
-    );
+    const sentences = outcomes.map(({ description }) => description);
     const caveat = outcomes.every((each) => each.caveat !== undefined) ? outcomes[0]?.caveat : undefined;
     const description = [...new Set(sentences), ...(caveat === undefined ? [] : [caveat])].join(' ');
     return { isMet: outcomes.every(({ isMet }) => isMet), description };
   }
 
-  /** What these rounds repeat, reorder or break cannot reach another experiment, so only a loss changes the verdict. */
+  /** What these rounds repeat or reorder cannot reach another experiment, so only a loss fails the check. */
   async #runLast(rounds: readonly (readonly [Experiment, Round])[]): Promise<Finding | undefined> {
     for (const [experiment, round] of rounds) {
-      const earlier = this.#results.get(experiment)!;
-      const add = (sentence: string, state = earlier.state) =>
-        this.#results.set(experiment, { ...earlier, state, description: `${earlier.description} ${sentence}` });
-      try {
-        const { description, finding, harm } = await this.#runRound(experiment, round, true);
-        add(harm ? `${description} It lost nothing, but ${harmText(harm)}.` : description, finding && 'failed');
-        if (finding !== undefined) return finding;
-      } catch (error) {
-        if (!(error instanceof Inconclusive)) throw error;
-        add(`Its last round was not decided, because ${error.message}`);
-        break;
-      }
+      const { name, state, description: earlier } = this.#results.get(experiment)!;
+      const { isMet, description, finding } = await this.#attempt(experiment, round, true).catch(undecided);
+      this.#results.set(experiment, {
+        name,
+        state: finding ? 'failed' : isMet ? state : 'missed',
+        description: `${earlier} ${description}`,
+      });
+      if (finding !== undefined) return finding;
+      assertNamed(this.#trial, experiment);
     }
     return undefined;
   }
 
+  async #attempt(experiment: Experiment, round: Round, isLast: boolean): Promise<Judged> {
+    const judged = await this.#runRound(experiment, round, isLast);
+    return judged.isMet || round.isOptional ? judged : this.#runRound(experiment, round, isLast);
+  }
+
   /** Every round has a run of chaos, which measures the commit interval and records the history of each record. */
-  async #runRound(experiment: Experiment, round: Round, isLenient: boolean): Promise<Judged> {
+  async #runRound(experiment: Experiment, round: Round, isLast: boolean): Promise<Judged> {
     const trial = this.#trial;
     const { cluster, spec } = trial;
     const groups = trial.progress.groups.map(({ id }) => id);
@@ -155,7 +150,8 @@ class Check {
     });
     trial.measured(await cluster.backend('stopChaos', { id }));
     if (violation === null) return outcome;
-    if (violation.kind !== 'lost' && isLenient) return { ...outcome, isMet: true, harm: violation };
+    if (violation.kind !== 'lost' && isLast)
+      return { ...outcome, description: `${outcome.description} It lost nothing, but ${harmText(violation)}.` };
     const description = outcome.descriptionIfFailed ?? outcome.description;
     const finding = await failure(
       trial,
@@ -196,6 +192,11 @@ class Check {
     if (violation === null) await trial.outlastOverrun();
     return { outcome, violation };
   }
+}
+
+function undecided(error: unknown): Judged {
+  if (!(error instanceof Inconclusive)) throw error;
+  return { isMet: false, description: `Its last round was not decided, because ${error.message}` };
 }
 
 function harmText({ kind, count }: Violation): string {

@@ -1,6 +1,8 @@
 /** What an experiment declares. Each has one file in experiments/, and one line in experiment-list.ts. */
+import { quoted } from '../../base/phrases.ts';
 import type { Problem } from '../control-api/advice/remedies.ts';
 import type { ChaosExperimentName } from '../public/chaos.ts';
+import { hasArrived } from './progress.ts';
 import type { Trial } from './trial.ts';
 import type { ExperimentResult, Warning } from './verdict.ts';
 
@@ -14,8 +16,6 @@ export interface Experiment {
   readonly mayStopService?: boolean;
   /** The fault only delays writes, so a record that is lost was promised too early. */
   readonly holdsWrites?: boolean;
-  /** Whether anything but a loss, such as a repeated record or a service that stays down, leaves the verdict as it is. */
-  failsOnlyByLoss?(trial: Trial): boolean;
   /** The experiment sends a record that may stop the service for good. */
   readonly obstacle?: { readonly record: string; readonly description: string; readonly remedy: Problem };
   /** Names the bug behind the loss of a committed input, where more is known than its occasion. */
@@ -26,8 +26,9 @@ export interface Experiment {
 export type Plan = Rounds | Omit<ExperimentResult, 'name'> | null;
 
 export interface Rounds {
-  readonly rounds: readonly Round[];
-  /** These run after all experiments, and only a loss in them changes the verdict. */
+  /** A generator can choose a round by what the earlier ones have shown. */
+  readonly rounds: Iterable<Round>;
+  /** These run after all experiments, and only a loss in them fails the check. */
   readonly lastRounds?: readonly Round[];
   /** Throws Inconclusive if the rounds, which lost nothing, did not test the service's real work. */
   verify?(): void | Promise<void>;
@@ -76,6 +77,36 @@ export const STORES_FAILURES = 'If it stores failed records to send them later, 
 
 export function oneRound(trial: Trial, run: (trial: Trial) => Promise<Outcome>): Rounds {
   return { rounds: [{ run: () => run(trial) }] };
+}
+
+/**
+ * Returns a round for each ordinary output topic, if there are several. A fault on all of them stops the service at its
+ * first write, which hides what it does about the others.
+ */
+export function roundsByTopic(trial: Trial, run: (trial: Trial, topic: string) => Promise<Outcome>): Round[] {
+  const { mainTopics } = trial.outputs;
+  return mainTopics.length > 1 ? mainTopics.map((topic) => ({ run: () => run(trial, topic) })) : [];
+}
+
+/**
+ * Repeats a round for each input topic, if there are several. Each may have its own handler, and the first one that stops
+ * at the fault hides what the others do.
+ */
+export function roundsByInput(trial: Trial, round: Round): Round[] {
+  const { feeder, spec } = trial;
+  const runWith = async (topic: string, chaosId: string): Promise<Outcome> => {
+    feeder.onlyTopic = topic;
+    try {
+      await trial.until(({ cases }) => cases.every((each) => each.input.topic === topic || hasArrived(each)));
+      const outcome = await round.run(chaosId);
+      return { ...outcome, description: `This was repeated with only the input of ${quoted(topic)}.` };
+    } finally {
+      feeder.onlyTopic = null;
+    }
+  };
+  const topics = spec.delivery.from.length > 1 ? spec.delivery.from : [];
+  // A handler need not use every output or dependency.
+  return topics.map((topic) => ({ ...round, isOptional: true, run: (chaosId) => runWith(topic, chaosId) }));
 }
 
 /** Returns the plan of an experiment that hits the service's writes to Kafka. */

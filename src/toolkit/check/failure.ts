@@ -9,7 +9,7 @@ import { findSkippedDetour } from './diverted-records.ts';
 import type { Diagnosis, Experiment } from './experiment.ts';
 import { isBelow } from './feeder.ts';
 import type { Violation } from './judge.ts';
-import { type Input, ROWS } from './outputs.ts';
+import { type Input, outputName, ROWS } from './outputs.ts';
 import type { Trial } from './trial.ts';
 import type { Finding } from './verdict.ts';
 
@@ -30,7 +30,7 @@ export async function failure(trial: Trial, experiment: Experiment, violation: V
     (each) => kind === 'lost' && ['acks-below-all', 'sequence-reused'].includes(each.kind),
   );
   const lines = redelivers ? await historyOf(trial, violation) : feedHistoryOf(trial, violation);
-  if (kind === 'lost' && trial.outputs.needsBoth) lines.push(whereabouts(trial, input));
+  if (kind === 'lost' && trial.outputs.required.length > 1) lines.push(whereabouts(trial, input));
   return {
     verdict: 'FAIL',
     cause: experiment.name,
@@ -45,14 +45,13 @@ export async function failure(trial: Trial, experiment: Experiment, violation: V
   };
 }
 
-/** Says which output lacks an input that needs both a row and a record. */
+/** Says which outputs lack an input that needs several. */
 function whereabouts({ outputs }: Trial, { copies }: Input): string {
-  const topics = listed(outputs.mainTopics, quoted);
-  if (copies.has(ROWS)) return `--ids-command prints it, but it is missing from ${topics}.`;
-  const hasRecord = outputs.mainTopics.some((topic) => copies.has(topic));
-  return hasRecord
-    ? `It is in ${topics}, but its row is missing: --ids-command does not print it.`
-    : `It is missing from both ${topics} and the rows of --ids-command.`;
+  const lacking = outputs.required.filter((names) => !names.some((name) => copies.has(name))).flat();
+  const missing = `missing from ${listed(lacking, outputName)}`;
+  return copies.size === 0
+    ? `It is ${missing}.`
+    : `It is in ${listed([...copies.keys()], outputName)}, but it is ${missing}.`;
 }
 
 /** Names the bug behind a loss, where more is known than its occasion. */

@@ -13,6 +13,8 @@ export type Offsets = Map<string, number>;
 export type Promises = (input: Place) => 'committed' | 'accepted' | 'saved' | null;
 
 export interface Feeder {
+  /** While this is set, the other input topics get nothing. */
+  onlyTopic?: string | null;
   readonly endOffsets: Offsets;
   readonly sampleCount: number;
   /** Whether the service gets an input again until it has promised it. */

@@ -178,7 +178,7 @@ class Judge {
     }
     // A service whose connection stays broken may write only dead letters from now on.
     const isLaterSuccess = ({ input, copies }: Input) =>
-      !isBelow(input, later) && ![...copies.keys()].every(isDeadLetterName);
+      !isBelow(input, later) && ![...copies.keys()].some(isDeadLetterName);
     const succeeds: Condition = (seen) => hasRecovered(seen, later) && seen.progress.cases.some(isLaterSuccess);
     return (
       (yield* this.#recover(succeeds, { timeoutMs: stallMs })) === 'done' &&

@@ -1,4 +1,5 @@
 /** The places where an input can arrive: the named topics, the rows of `--ids-command`, and topics that were not named. */
+import { quoted } from '../../base/phrases.ts';
 import type { Comparison } from '../client/delivery/comparison.ts';
 import type { Case } from '../client/delivery/ledger.ts';
 import type { RecordData } from '../public/records.ts';
@@ -24,14 +25,17 @@ export function isDeadLetterName(topic: string): boolean {
 
 export const isForFailures = (topic: string): boolean => isDeadLetterName(topic) || /retr(y|ies)/i.test(topic);
 
+export const outputName = (name: string): string => (name === ROWS ? `the rows of ${ROWS}` : quoted(name));
+
 export class Outputs {
   readonly names: readonly string[];
   readonly #spec: CheckSpec;
   readonly #subject: Subject;
   /** By its number, the topic in which an input was found although no named output has its ID. */
   readonly #diverted = new Map<number, string>();
-  #mainTopics: readonly string[] = [];
-  #needsBoth = false;
+  /** The named outputs that get inputs without any failure. */
+  #ordinary: readonly string[] = [];
+  #required: readonly (readonly string[])[] = [];
   /** The number of the last input that no fault can have hit. */
   #lastWithoutFaults = Infinity;
 
@@ -43,12 +47,12 @@ export class Outputs {
 
   /** The named topics that get the service's ordinary output. */
   get mainTopics(): readonly string[] {
-    return this.#mainTopics;
+    return this.#ordinary.filter((name) => name !== ROWS);
   }
 
-  /** Whether the service both saves a row and writes a record for each input. One must not hide the loss of the other. */
-  get needsBoth(): boolean {
-    return this.#needsBoth;
+  /** An input must reach one output of each of these sets, or else an output for failures. One must not hide a loss in another. */
+  get required(): readonly (readonly string[])[] {
+    return this.#required;
   }
 
   endInputWithoutFaults(): void {
@@ -70,10 +74,33 @@ export class Outputs {
   /** Learns from the inputs that arrived without any fault. */
   learn(inputs: readonly Input[]): void {
     const used = this.names.filter((name) => inputs.some(({ copies }) => copies.has(name)));
-    const ordinary = used.every(isForFailures) ? used : used.filter((name) => !isForFailures(name));
-    this.#mainTopics = ordinary.filter((name) => name !== ROWS);
-    this.#needsBoth =
-      used.includes(ROWS) && inputs.every(({ copies }) => copies.has(ROWS) === this.#inMainTopics(copies) > 0);
+    const hasAll = (names: readonly string[], some: readonly Input[]): boolean =>
+      some.every(({ copies }) => names.some((name) => copies.has(name)));
+    const ordinary = used.filter((name) => !isForFailures(name) || hasAll([name], inputs));
+    this.#ordinary = ordinary.length > 0 ? ordinary : used;
+
+    // An input that the service refuses, such as an invalid sample, need not be in an ordinary output.
+    const accepted = inputs.filter(({ copies }) => [...copies.keys()].every((name) => this.#ordinary.includes(name)));
+    const complete = this.#ordinary.filter((name) => hasAll([name], accepted));
+    const routes = this.#ordinary.filter((name) => !complete.includes(name));
+    this.#required = complete.map((name) => [name]);
+    if (routes.length > 0 && hasAll(routes, accepted)) this.#required = [...this.#required, routes];
+  }
+
+  /** Returns the outputs in which a loss could go unnoticed, because another output has the same inputs. */
+  masked(inputs: readonly Input[]): string[] {
+    const isMasked = (name: string, { copies }: Input): boolean => {
+      const peers = this.#required.find((names) => names.includes(name)) ?? this.names;
+      return copies.has(name) && peers.some((peer) => peer !== name && copies.has(peer));
+    };
+    const faultless = this.withoutFaults(inputs);
+    return this.names.filter((name) => !isForFailures(name) && faultless.some((each) => isMasked(name, each)));
+  }
+
+  /** Returns the topics that the service has used only for its failures. */
+  deadLetterTopics(inputs: readonly Input[]): string[] {
+    const used = this.counts(inputs).filter(({ records }) => records > 0);
+    return used.map(({ name }) => name).filter((name) => name !== ROWS && !this.#ordinary.includes(name));
   }
 
   async match(comparison: Comparison, inputs: RecordData[], rows: readonly string[]): Promise<Input[]> {
@@ -93,10 +120,7 @@ export class Outputs {
     }
     return cases.map((each, index) => {
       const [number, copies] = [feeder.numberOf(each.input), allCopies[index]!];
-      const pair = [copies.get(ROWS) ?? 0, this.#inMainTopics(copies)];
-      // A row and its record count once, and half of such a pair does not count.
-      const surplus = this.needsBoth ? Math.min(...pair) || Math.max(...pair) : 0;
-      const outputCount = each.outputCount - surplus;
+      const outputCount = this.#arrivals(copies);
       const divertedTo = outputCount === 0 ? this.#diverted.get(number) : undefined;
       if (divertedTo !== undefined) copies.set(divertedTo, 1);
       return { ...each, number, copies, outputCount: divertedTo === undefined ? outputCount : 1 };
@@ -110,8 +134,13 @@ export class Outputs {
     });
   }
 
-  #inMainTopics(copies: Input['copies']): number {
-    return this.mainTopics.reduce((sum, topic) => sum + (copies.get(topic) ?? 0), 0);
+  /** One copy in each required output counts once, and an input that one of them lacks does not count. */
+  #arrivals(copies: Input['copies']): number {
+    if (this.#required.length === 0) return Math.max(0, ...copies.values());
+    const countIn = (names: readonly string[]): number => names.reduce((sum, name) => sum + (copies.get(name) ?? 0), 0);
+    const counts = this.#required.map(countIn);
+    const failures = countIn(this.names.filter((name) => !this.#ordinary.includes(name)));
+    return failures + (counts.includes(0) ? 0 : Math.max(...counts));
   }
 
   /** The input of a feed command has no key that its output could keep, so by default its number may be anywhere. */

@@ -4,26 +4,20 @@ import { counted, quoted } from '../../base/phrases.ts';
 import { partitionName } from '../client/admin/phrases.ts';
 import { namesOf } from './dependency.ts';
 import { divertedText } from './diverted-records.ts';
-import { isDeadLetterName, ROWS } from './outputs.ts';
+import { isDeadLetterName, isForFailures, outputName, ROWS } from './outputs.ts';
 import { JSON_ROWS } from './rows.ts';
 import type { Trial } from './trial.ts';
 import type { Pass } from './verdict.ts';
 
-interface Course {
-  /** The outputs that had records before the last rounds, which must not make a pass partial. */
-  readonly usedOutputs: readonly string[];
-  /** The duration of the shortest fault at whose end the service was still retrying its write, or Infinity. */
-  readonly retriedMs: number;
-}
-
-export function passOf(trial: Trial, { usedOutputs, retriedMs }: Course): Pass {
+/** `retriedMs` is the duration of the shortest fault at whose end the service was still retrying its write, or Infinity. */
+export async function passOf(trial: Trial, retriedMs: number): Promise<Pass> {
   const { spec, progress, outputs, dependencies, feeder, rows, savedRows } = trial;
   const { delivery } = spec;
   const [gaps, remarks]: [string[], string[]] = [[], []];
 
   if (dependencies.length === 0 && (rows ?? savedRows) !== null) {
-    (rows === null ? remarks : gaps).push(
-      'The database was not tested: to hold and fail its writes, add --dependency NAME=ADDRESS.',
+    gaps.push(
+      'The database was not tested: to hold and fail its writes, add --dependency NAME=ADDRESS. A database without a TCP address cannot be proxied.',
     );
   }
   const idle = dependencies.filter(({ traffic }) => traffic.targets.length === 0);
@@ -36,15 +30,11 @@ export function passOf(trial: Trial, { usedOutputs, retriedMs }: Course): Pass {
 
   const counts = outputs.counts(progress.cases);
   for (const { name, records } of counts.filter((each) => !outputs.names.includes(each.name)))
-    (usedOutputs.includes(name) ? gaps : remarks).push(divertedText(name, counted(records, 'record')));
-  if (counts.some(({ name, records }) => name === ROWS && records === 0))
-    gaps.push(rows?.isJson ? JSON_ROWS : '--ids-command printed the ID of no input.');
+    remarks.push(divertedText(name, counted(records, 'record')));
+  gaps.push(...(await outputGaps(trial)));
 
-  const isInBoth = progress.cases.some(
-    ({ copies }) => copies.has(ROWS) && outputs.mainTopics.some((name) => copies.has(name)),
-  );
-  if (isInBoth && !outputs.needsBoth)
-    gaps.push('Only some inputs have both a row and a record, so one may hide the loss of the other.');
+  const unordered = delivery.ordered ? await orderNote(trial) : null;
+  if (unordered !== null) gaps.push(unordered);
 
   const duplicates = counts.reduce((sum, each) => sum + each.duplicates, 0);
   if (duplicates > 0) remarks.push(`It wrote ${counted(duplicates, 'duplicate')}.`);
@@ -53,19 +43,41 @@ export function passOf(trial: Trial, { usedOutputs, retriedMs }: Course): Pass {
       `It was still retrying a failed write after ${Math.floor(retriedMs / 1000)} s, so what it does if it gives up later was not tried.`,
     );
 
-  const alternatives = outputs.needsBoth ? delivery.to : outputs.names;
-  if (alternatives.filter((name) => !isDeadLetterName(name)).length > 1) {
-    remarks.push(
-      `A record counted if it reached any one of the ${rows === null ? 'output topics' : 'outputs'}. If it must reach each, check them one by one.`,
-    );
-  }
-
   if (!feeder.redelivers && savedRows === null && dependencies.length > 0) {
     const savesInputs = dependencies.some(({ traffic }) => traffic.hasInserted && traffic.targets[0]?.kind === 'id');
     (savesInputs ? gaps : remarks).push('To check that every saved row has its record, add --saved-command.');
   }
 
   return { claim: claimOf(trial), gaps, remarks };
+}
+
+async function outputGaps(trial: Trial): Promise<string[]> {
+  const { outputs, progress, rows } = trial;
+  const gaps: string[] = [];
+
+  for (const { name, records } of outputs.counts(progress.cases)) {
+    if (records > 0 || isForFailures(name)) continue;
+    if (name === ROWS) gaps.push(rows?.isJson ? JSON_ROWS : '--ids-command printed the ID of no input.');
+    else
+      gaps.push(
+        `No input reached ${quoted(name)}. Correct its name, describe an input that goes there, or leave it out.`,
+      );
+  }
+
+  for (const name of outputs.masked(progress.cases)) {
+    gaps.push(
+      `Only some inputs reach ${outputName(name)}, so another output may hide a loss there. Check it by itself, with inputs that all reach it.`,
+    );
+  }
+
+  const consumed = (await trial.groups()).flatMap(({ partitions }) => partitions.map(({ topic }) => topic));
+  for (const name of outputs.deadLetterTopics(progress.cases)) {
+    if (!consumed.includes(name) || isDeadLetterName(name)) continue;
+    gaps.push(
+      `The service reads ${quoted(name)} itself, and may lose a record from there. Do not name it as an output.`,
+    );
+  }
+  return gaps;
 }
 
 function claimOf({ spec, progress, rows }: Trial): string {
@@ -76,9 +88,10 @@ function claimOf({ spec, progress, rows }: Trial): string {
   return `it ${repeatsNone ? 'lost or repeated' : 'lost'} none of ${records}`;
 }
 
-/** Returns a note for each guarantee that was asked for, and whose violation the comparison could not have seen. */
+/** Returns a note for each guarantee whose violation the comparison could not have seen, unless that is a gap. */
 export async function uncomparedNotes(trial: Trial): Promise<string[]> {
-  return [await orderNote(trial), effectsNote(trial)].filter((note) => note !== null);
+  const order = trial.spec.delivery.ordered ? null : await orderNote(trial);
+  return [order, effectsNote(trial)].filter((note) => note !== null);
 }
 
 async function orderNote({ spec, feeder, progress, isOrdered }: Trial): Promise<string | null> {

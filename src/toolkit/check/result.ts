@@ -73,7 +73,7 @@ async function brokerNotes(
   const unintended = events.filter((each) => isProblem(each) && !isOwnRemoval(each));
   const problems = mostSevere(unintended, PROBLEMS_MAX);
   const notes = problems.map(({ message }) => `The broker saw: ${message}`);
-  if (cause === 'partial' || cause === 'experiment-missed') return notes;
+  if (cause === 'partial') return notes;
   const omitted = [String(cause), ...problems.map(({ kind }) => kind)];
   return [...notes, ...(explanation ?? (await findingLinesOf(trial, omitted, problems)))];
 }

@@ -13,7 +13,7 @@ export interface CheckSpec {
   /** The value of a record that the service cannot process. */
   readonly poison?: string | undefined;
   readonly hasTombstone?: boolean | undefined;
-  /** A partial PASS becomes INCONCLUSIVE. */
-  readonly isStrict?: boolean | undefined;
+  /** A check that left something untested is a partial PASS instead of INCONCLUSIVE. */
+  readonly acceptsGaps?: boolean | undefined;
   readonly failsOnWarning?: boolean | undefined;
 }

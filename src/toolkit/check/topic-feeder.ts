@@ -43,6 +43,7 @@ export class TopicFeeder implements Feeder {
   readonly endOffsets: Offsets = new Map();
   readonly redelivers = true;
   readonly problem = null;
+  onlyTopic: string | null = null;
   readonly #cluster: CheckedCluster;
   readonly #spec: CheckSpec;
   readonly #numbers: InputNumbers;
@@ -116,13 +117,14 @@ export class TopicFeeder implements Feeder {
 
   /** The odd record is in the middle of the batch for each topic's first partition. */
   async feed(count: number, oddValue?: string | null): Promise<void> {
-    const batches = this.#targets.map(({ topic }) => ({
+    const targets = this.#targets.filter(({ topic }) => topic === (this.onlyTopic ?? topic));
+    const batches = targets.map(({ topic }) => ({
       topic,
       records: [] as EncodedRecord[],
       numbers: [] as (number | null)[],
     }));
     for (let index = 0; index < count; index++, this.#rounds++) {
-      for (const [at, target] of this.#targets.entries()) {
+      for (const [at, target] of targets.entries()) {
         const { records, numbers } = batches[at]!;
         if (oddValue !== undefined && index === count >> 1) {
           const record = this.#record(target, this.#rounds);

@@ -32,7 +32,7 @@ const SWEEPS = 4;
 const EXITS_MAX = 5;
 const STALL_MS = 10_000;
 const EXPLAIN_INTERVAL_MS = 2000;
-const TIME_LIMIT = { baseMs: 300_000, timeouts: 10, commitIntervals: 20 };
+const TIME_LIMIT = { baseMs: 300_000, timeouts: 10, commitIntervals: 20, furtherTopicMs: 180_000 };
 
 export class Trial implements Subject {
   readonly spec: CheckSpec;
@@ -259,8 +259,9 @@ export class Trial implements Subject {
   }
 
   get #limitMs(): number {
-    const { baseMs, timeouts, commitIntervals } = TIME_LIMIT;
-    return baseMs + timeouts * this.spec.timeoutMs + commitIntervals * this.#usualIntervalMs;
+    const { baseMs, timeouts, commitIntervals, furtherTopicMs } = TIME_LIMIT;
+    const topicsMs = furtherTopicMs * [...this.spec.delivery.from.slice(1), ...this.outputs.mainTopics.slice(1)].length;
+    return baseMs + timeouts * this.spec.timeoutMs + commitIntervals * this.#usualIntervalMs + topicsMs;
   }
 
   #assertInTime(): void {

@@ -14,7 +14,7 @@ export interface Finding {
   readonly summary: string;
   readonly timeline: readonly string[];
   readonly remedy: string | null;
-  /** Whether this is a PASS that `--strict` would not give. */
+  /** Whether this is a PASS that only `--no-strict` gives. */
   readonly partial?: boolean;
   /** The end of the service's output, if it has stopped working or the verdict is INCONCLUSIVE. */
   readonly output?: readonly string[];
@@ -39,7 +39,7 @@ export interface OutputCount {
 
 export interface Pass {
   readonly claim: string;
-  /** Each of these sentences makes the pass partial. */
+  /** Each of these says what was not tested. */
   readonly gaps: readonly string[];
   readonly remarks: readonly string[];
 }
@@ -73,8 +73,7 @@ type Missing =
   | 'unnamed-topic'
   | 'partial'
   | 'time-limit'
-  | 'broker-unavailable'
-  | 'experiment-missed';
+  | 'broker-unavailable';
 
 export class Inconclusive extends Error {
   readonly missing: Missing;
@@ -87,18 +86,23 @@ export class Inconclusive extends Error {
   }
 }
 
-/** Gives the verdict after no experiment has failed. Missing an `excused` one only makes a pass partial. */
+/** Gives the verdict after no experiment has failed. */
 export function conclude(
   results: readonly ExperimentResult[],
-  { claim, gaps, remarks, excused, isStrict }: Pass & { excused: readonly string[]; isStrict: boolean },
+  { claim, gaps, remarks, acceptsGaps }: Pass & { acceptsGaps: boolean },
 ): Finding {
-  const missed = results.filter(({ state }) => state === 'missed').map(({ name }) => name);
-  if (missed.some((name) => !excused.includes(name)))
-    throw new Inconclusive('experiment-missed', `nothing was lost, but ${missed.join(' and ')} met no real work.`);
-  const allGaps = [...gaps, ...missed.map((name) => `The experiment ${name} decided nothing.`)];
+  const missed = results.filter(({ state }) => state === 'missed');
+  const allGaps = [
+    ...gaps,
+    ...missed.map(({ name, description }) => `The experiment ${name} decided nothing. ${description}`),
+  ];
   const partial = allGaps.length > 0;
-  if (partial && isStrict)
-    throw new Inconclusive('partial', `nothing was lost, but --strict needs a whole check. ${allGaps.join(' ')}`);
+  if (partial && !acceptsGaps) {
+    throw new Inconclusive(
+      'partial',
+      `no loss was found, but the check has gaps. ${allGaps.join(' ')} To accept a gap that you cannot close, add --no-strict.`,
+    );
+  }
   // The first result is that of the run without faults.
   const faults = results.slice(1).filter(({ state }) => state === 'met').length;
   const summary = [`${claim} in ${counted(faults, 'experiment')} with faults.`, ...allGaps, ...remarks].join(' ');

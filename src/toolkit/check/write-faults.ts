@@ -3,9 +3,11 @@
  *
  *     start the fault → its first hit → its duration, across restarts → kill, if that can show a loss → end the fault
  */
+import { quoted } from '../../base/phrases.ts';
+import { listed } from '../client/admin/phrases.ts';
 import type { FaultRule } from '../public/faults.ts';
 import type { Dependency } from './dependency.ts';
-import type { Outcome } from './experiment.ts';
+import type { Outcome, Round } from './experiment.ts';
 import type { Progress } from './progress.ts';
 import type { RequestFault, Target } from './traffic.ts';
 import type { Trial } from './trial.ts';
@@ -44,6 +46,8 @@ const RETRIES = { durationMs: 30_000, hits: 25, pauseMs: 10_000 };
 /** A promise can be this late on a busy machine. */
 const MARGIN_MS = 3000;
 const BATCH = 4;
+/** The Java client and librdkafka do not retry this error. */
+export const REJECTION = 'UNKNOWN_SERVER_ERROR';
 
 export const holdMs = ({ usualIntervalMs }: Trial): number => usualIntervalMs + MARGIN_MS;
 
@@ -107,6 +111,48 @@ export async function onTopics({ cluster }: Trial, topics: readonly string[], ef
     end: async () => {
       for (const id of ids) await backend('removeFault', { id });
     },
+  };
+}
+
+/** Names the writes to one topic, or to all. */
+export const everyWrite = (topic?: string): string => `Every write${topic === undefined ? '' : ` to ${quoted(topic)}`}`;
+
+/** Holds the writes to one output topic or to all, and kills the service. With `disconnect`, they are never applied. */
+export async function holdOutput(trial: Trial, topic?: string): Promise<Outcome> {
+  const fault = await onTopics(trial, topic === undefined ? trial.spec.delivery.to : [topic], {
+    hold: true,
+    disconnect: true,
+  });
+  const effect = `The service was killed after its output${topic === undefined ? '' : ` to ${quoted(topic)}`} had been held`;
+  return sustain(trial, fault, { effect, durationMs: holdMs(trial), kill: 'always' });
+}
+
+/** Yields the rounds. If one has caused dead letters, it then yields that one again, and rejects those too. */
+export function* withRejectedDeadLetters(trial: Trial, rounds: readonly Round[]): Generator<Round> {
+  let again: Round | undefined;
+  for (const round of rounds) {
+    const lastBefore = trial.numbers.last;
+    yield round;
+    const topics = trial.outputs.deadLetterTopics(trial.progress.cases.filter(({ number }) => number > lastBefore));
+    if (topics.length > 0) again ??= rejectingDeadLetters(trial, round, topics);
+  }
+  if (again !== undefined) yield again;
+}
+
+function rejectingDeadLetters(trial: Trial, round: Round, topics: readonly string[]): Round {
+  return {
+    ...round,
+    async run(chaosId) {
+      const fault = await onTopics(trial, topics, { error: REJECTION });
+      const outcome = await round.run(chaosId).finally(fault.end);
+      const description = `The dead letters for ${listed(topics, quoted)} were then rejected too.`;
+      return outcome.isMet ? { ...outcome, description } : outcome;
+    },
+    diagnose: () => ({
+      observed: 'it goes on after the write of a dead letter has failed',
+      remedy:
+        'Wait until Kafka has acknowledged the dead letter. If that write fails, retry it or exit without committing.',
+    }),
   };
 }
 

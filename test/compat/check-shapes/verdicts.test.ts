@@ -44,7 +44,7 @@ for (const language of LANGUAGES) {
         const env = { ...process.env, ...(await createStore(shape)).env, PORT: String(await freePort()) };
         // On a busy machine, Spring can take more than the default minute to start.
         if (language === 'java') args += ' --timeout 150';
-        const script = `exec "$0" "${main}" check ${args} --strict -- "$@"`;
+        const script = `exec "$0" "${main}" check ${args} -- "$@"`;
         const words = [process.execPath, ...toolsOf(program), shape, form];
         const startMs = performance.now();
         const { exitCode, stdout, stderr } = await run('sh', ['-c', script, ...words], {

@@ -51,8 +51,8 @@ describe.skipIf(process.platform !== 'linux').concurrent('ottla check', { timeou
     ['avro', 'orders paid --schema orders-value=order.avsc --schema orders-key=key.avsc --id value.id', /in 8 exp/],
     [
       'plain',
-      'orders,refunds paid audit --filter topic=="orders" --id value.id --value {"id":"a","note":"{id}"}',
-      /^PASS.*every input of "refunds".*any one of the output topics/,
+      'orders,refunds paid audit --filter topic=="orders" --id value.id --value {"id":"a","note":"{id}"} --no-strict',
+      /^PASS.*every input of "refunds".*No input reached "audit"/,
     ],
     [
       'plain',
@@ -60,7 +60,7 @@ describe.skipIf(process.platform !== 'linux').concurrent('ottla check', { timeou
       /^PASS/,
     ],
     ['detour', 'orders paid --topic retry:1 --no-registry', /^PASS/],
-    ['file', 'orders --ids-command cat+ids', /commit-overtakes-output \(not tried\)/],
+    ['file', 'orders --ids-command cat+ids --no-strict', /commit-overtakes-output \(not tried\)/],
   ] as const)('passes: %s, %s', async ([habit, flags, text], context) => {
     const { check, running } = project(context);
     const { exitCode, stdout, stderr } = await check(flags, node, SERVICE, habit);
@@ -117,7 +117,7 @@ describe.skipIf(process.platform !== 'linux').concurrent('ottla check', { timeou
 
   test('an inconclusive result has the findings of explain', async (context) => {
     const { stdout, stderr } = await project(context).check('orders paid --timeout 15', node, SERVICE, 'uncommitted');
-    expect(stdout, stderr).toMatch(/^INCONCLUSIVE.*\nNote: Group [^\n]* has committed nothing/s);
+    expect(stdout, stderr).toMatch(/^INCONCLUSIVE.*\nNote: Group [^\n]* has committed nothing/ms);
   });
 
   test('gives a restart the time of the first start', async (context) => {
@@ -136,7 +136,7 @@ describe.skipIf(process.platform !== 'linux').concurrent('ottla check', { timeou
   test('is inconclusive if the service never connects', async (context) => {
     const { check } = project(context);
     expect((await check('a b --timeout 2', 'sh', '-c', 'echo hello; sleep 60')).stdout).toMatch(
-      /never connected.*hello/s,
+      /hello.*never connected/s,
     );
     expect((await check('a b', 'false')).stdout).toContain('never connected: it exited 5 times');
     expect(await check('a b', 'no-such-command')).toMatchObject({ exitCode: 8 });
@@ -161,7 +161,7 @@ describe.skipIf(process.platform !== 'linux').concurrent('ottla check', { timeou
       SERVICE,
     );
     for (const pid of running()) process.kill(pid, 'SIGKILL');
-    expect(stdout, stderr).toMatch(/^INCONCLUSIVE: it survived a kill/);
+    expect(stdout, stderr).toMatch(/^INCONCLUSIVE: it survived a kill/m);
   });
 
   test.for(['SIGKILL', 'SIGINT'] as const)('ends the service after its own %s', async (signal, context) => {

@@ -57,7 +57,7 @@ async function eachBatch({ batch: { topic, partition, messages } }) {
     try {
       await handle(message, commit);
     } catch (error) {
-      if (has('continues')) continue;
+      if (has('continues') || (has('drops-refunds') && topic === 'refunds')) continue;
       if (has('parks')) {
         await send('retry', message.key, message.value);
         await commit();
@@ -116,6 +116,6 @@ async function serve() {
     await retries.subscribe({ topic: 'retry' });
     await retries.run({ eachMessage: ({ message }) => send('paid', message.key, message.value) });
   }
-  await consumer.subscribe({ topic: 'orders', fromBeginning: true });
+  await consumer.subscribe({ topics: has('drops-refunds') ? ['orders', 'refunds'] : ['orders'], fromBeginning: true });
   await consumer.run({ eachBatch, autoCommit: false });
 })();

@@ -3,7 +3,7 @@ import { resultText } from '../../../src/cli/check/result-text.ts';
 import { REMEDIES } from '../../../src/toolkit/control-api/advice/remedies.ts';
 import { check } from './model-check.ts';
 
-const STORE = { hasDependency: true, isStrict: true };
+const STORE = { hasDependency: true };
 const CLEAN_PASS = { verdict: 'PASS', partial: false, warnings: [] };
 const lineOf = (result, name) => result.experiments.find((each) => each.name === name).description;
 
@@ -21,8 +21,13 @@ describe('a loss', () => {
   });
 
   test.for([
-    [['row', 'topic'], { onError: 'skips' }, {}, '--ids-command prints it, but it is missing from "paid".'],
-    [['topic', 'row'], { onError: 'skips' }, STORE, 'It is in "paid", but its row is missing'],
+    [['row', 'topic'], { onError: 'skips' }, {}, 'It is in the rows of --ids-command, but it is missing from "paid".'],
+    [
+      ['topic', 'row'],
+      { onError: 'skips' },
+      STORE,
+      'It is in "paid", but it is missing from the rows of --ids-command.',
+    ],
   ])('names the output that lacks the record, for the writes %j', async ([writes, habits, options, line]) => {
     expect((await check({ writes, ...habits }, options)).timeline.at(-1)).toContain(line);
   });
@@ -121,7 +126,7 @@ describe('a result claims only what was compared:', () => {
   const SAME_KEY = { key: 'same', delivery: { id: { header: 'id' } } };
 
   test('order, only if two inputs have the same key', async () => {
-    const result = await check({ reverses: true }, { isStrict: true });
+    const result = await check({ reverses: true });
     expect(result).toMatchObject(CLEAN_PASS);
     expect(result.notes).toContainEqual(expect.stringMatching(/^Order was not tested.*--id value.id --key same/));
     expect((await check({ reverses: true }, SAME_KEY)).summary).toMatch(/^it reorders records/);
@@ -149,7 +154,7 @@ describe('a result claims only what was compared:', () => {
     expect(await check(queues, { latencyMs: 100 })).toMatchObject({ verdict: 'FAIL', cause: 'crash-after-commit' });
     const starved = await check({ ...queues, workMs: 10, roundTripMs: 2200 }, { latencyMs: 300 });
     expect(starved).toMatchObject({ verdict: 'FAIL', cause: 'crash-after-commit' });
-    const late = await check(queues, { latencyMs: 4000 });
+    const late = await check(queues, { latencyMs: 4000, acceptsGaps: true });
     expect(late).toMatchObject({ verdict: 'PASS', partial: true });
     expect(lineOf(late, 'crash-after-commit')).toContain('could not have shown');
     const inTime = await check({ writes: ['row'] }, { latencyMs: 100 });

@@ -23,6 +23,8 @@ export interface Options extends Partial<Omit<CheckSpec, 'delivery'>> {
   /** It turns the IDs into the output of the query of rows. */
   printed?: (ids: string[]) => string[];
   latencyMs?: number;
+  /** The topics that the service reads besides its input. */
+  ownTopics?: string[];
   /** What the query of rows does while the table is locked. By default it waits. */
   onLock?: 'waits' | 'fails';
   /** It gets each fault of the dependency, with the time for which it was in force. */
@@ -34,6 +36,7 @@ export async function check(chosen: Habits, options: Options = {}): Promise<Chec
   const { hasDependency, misdirection = null, printed = (ids) => ids, latencyMs = 600, instances = 1 } = options;
   const { timeoutMs = 60_000, onLock } = options;
   const cluster = new ModelCluster(latencyMs);
+  cluster.ownTopics.push(...(options.ownTopics ?? []));
   const random = new SeededRandom(1);
   const numbers = new InputNumbers({ nextInt: (bound) => random.below(bound) });
   const traffic = hasDependency ? timedTraffic(cluster, numbers, options) : undefined;

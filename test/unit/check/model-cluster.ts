@@ -33,6 +33,8 @@ export class ModelCluster implements CheckedCluster {
   readonly members = new Set<ModelProcess>();
   /** What `explain` reports. */
   readonly findings = [];
+  /** The topics that the group reads besides its input. */
+  readonly ownTopics: string[] = [];
   readonly #life = new Life();
   readonly #latencyMs: number;
   readonly #logs = new Map();
@@ -146,7 +148,7 @@ export class ModelCluster implements CheckedCluster {
         topic: 'orders',
         partition,
         committedOffset: this.committed.get(partition) ?? null,
-      })),
+      })).concat(this.ownTopics.map((topic) => ({ topic, partition: 0, committedOffset: null }))),
     }),
     seekGroup: ({ partition, to }) => this.committed.set(partition, to.offset),
     addFault: (rule) => {

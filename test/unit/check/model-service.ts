@@ -3,7 +3,7 @@ import type { Service } from '../../../src/toolkit/check/subject.ts';
 import type { Traffic } from '../../../src/toolkit/check/traffic.ts';
 import { type ModelCluster, ModelProcess, PARTITIONS } from './model-cluster.ts';
 
-type Reaction = 'retries' | 'exits' | 'skips' | 'stalls' | 'dead-letters' | 'parks';
+type Reaction = 'retries' | 'exits' | 'breaks' | 'skips' | 'stalls' | 'dead-letters' | 'tries-dead-letter' | 'parks';
 
 export const HABITS = {
   startMs: 500,
@@ -20,6 +20,15 @@ export const HABITS = {
   /** How long a parked record waits in a file. */
   parkedMs: 45_000,
   writes: ['topic'] as ('row' | 'topic')[],
+  /** The topics to which it writes the input with this ID. */
+  topicsOf: (_id: number): string[] => ['paid'],
+  /** It only logs a failed write to this topic. */
+  ignoredTopic: '',
+  /** It does not wait for its writes to this topic, and exits if one fails. */
+  unawaitedTopic: '',
+  /** Such a write starts this much later. */
+  unawaitedMs: 0,
+  deadLetterTopic: 'orders.dlq',
   awaits: true,
   /** It commits the end of the fetched batch after each record. */
   commitsBatch: false,
@@ -54,6 +63,8 @@ export class ModelService implements Service {
   readonly lastLines = [];
   /** These outlive a process. */
   readonly rows: string[] = [];
+  /** It exits whenever it starts. */
+  #isBroken = false;
   readonly #unsent = new Map();
   readonly #storeless = new Set<ModelProcess>();
   readonly #failed = new Set<ModelProcess>();
@@ -106,7 +117,7 @@ export class ModelService implements Service {
     const record = { key: Buffer.from(id), value: null, rawHeaders: [], partition: 0 };
     if (writes.includes('row') && !(await this.#save(process, id))) return this.#habits.onError === 'skips';
     if (endpoint !== 'direct') return !!this.#unsent.set(record, 0);
-    const sent = this.#send(process, 'paid', record);
+    const sent = this.#publish(process, Number(id), record);
     return !awaits || sent;
   }
 
@@ -120,6 +131,8 @@ export class ModelService implements Service {
 
   async #main(process: ModelProcess, index: number) {
     await process.sleep(this.#habits.startMs);
+    process.isOver = this.#isBroken;
+    if (process.isOver) return;
     if (this.#habits.onStartError && !(await this.#query(process, 'LOGIN'))) {
       process.isOver = this.#habits.onStartError === 'exits';
       if (process.isOver) return;
@@ -185,11 +198,13 @@ export class ModelService implements Service {
   async #attempt(process: ModelProcess, record, reaction: Reaction, action: () => Promise<boolean>) {
     while (!(await action())) {
       this.#failed.add(process);
-      if (reaction === 'exits') process.isOver = true;
-      if (reaction === 'exits' || reaction === 'stalls') await new Promise(() => undefined);
+      this.#isBroken ||= reaction === 'breaks';
+      if (reaction === 'exits' || reaction === 'breaks') process.isOver = true;
+      if (process.isOver || reaction === 'stalls') await new Promise(() => undefined);
       if (reaction === 'parks') this.#unsent.set(record, this.#cluster.time.nowMs + this.#habits.parkedMs);
-      if (reaction === 'dead-letters' && !(await this.#send(process, 'orders.dlq', record))) continue;
-      if (reaction !== 'retries') return false;
+      const isSent =
+        reaction.includes('dead-letter') && (await this.#send(process, this.#habits.deadLetterTopic, record));
+      if (reaction === 'dead-letters' ? isSent : reaction !== 'retries') return false;
       await process.sleep(this.#habits.backoffMs);
     }
     return true;
@@ -200,7 +215,21 @@ export class ModelService implements Service {
     const output = rekeys ? { ...record, key: Buffer.from('other') } : record;
     for (const each of writes) {
       const id = String(record.rawHeaders[0][1]);
-      if (!(await (each === 'row' ? this.#save(process, id) : this.#send(process, 'paid', output)))) return false;
+      if (!(await (each === 'row' ? this.#save(process, id) : this.#publish(process, Number(id), output))))
+        return false;
+    }
+    return true;
+  }
+
+  async #publish(process: ModelProcess, id: number, record): Promise<boolean> {
+    const { topicsOf, ignoredTopic, unawaitedTopic, unawaitedMs } = this.#habits;
+    for (const topic of topicsOf(id)) {
+      const send = () => this.#send(process, topic, record);
+      if (topic === unawaitedTopic) {
+        void process.sleep(unawaitedMs).then(async () => {
+          if (!(await send())) process.isOver = true;
+        });
+      } else if (!(await send()) && topic !== ignoredTopic) return false;
     }
     return true;
   }

@@ -1,11 +1,17 @@
 /** Holds the service's writes for longer than its commit interval, and then kills it. */
 import { byChaos } from '../directed.ts';
-import { EARLY_COMMIT, type Experiment, ifWritesTopics } from '../experiment.ts';
+import { EARLY_COMMIT, type Experiment, ifWritesTopics, roundsByInput, roundsByTopic } from '../experiment.ts';
+import { holdOutput } from '../write-faults.ts';
 
 export const commitOvertakesOutput: Experiment = {
   name: 'commit-overtakes-output',
   occasion: 'when its output is acknowledged late',
-  plan: (trial) => (trial.feeder.redelivers ? ifWritesTopics(trial, byChaos(trial, 'commit-overtakes-output')) : null),
+  plan(trial) {
+    if (!trial.feeder.redelivers) return null;
+    const { rounds } = byChaos(trial, 'commit-overtakes-output');
+    const byInput = roundsByInput(trial, { run: () => holdOutput(trial) });
+    return ifWritesTopics(trial, { rounds: [...rounds, ...roundsByTopic(trial, holdOutput), ...byInput] });
+  },
   holdsWrites: true,
   diagnose: () => ({ observed: EARLY_COMMIT }),
 };

@@ -1,6 +1,6 @@
 /** Holds the requests to each dependency for longer than the commit interval, then kills the service and drops them. */
 import { bypassed, type Dependency } from '../dependency.ts';
-import type { Experiment, Plan, Round } from '../experiment.ts';
+import { type Experiment, type Plan, type Round, roundsByInput } from '../experiment.ts';
 import { hasArrived } from '../progress.ts';
 import type { Target } from '../traffic.ts';
 import type { Trial } from '../trial.ts';
@@ -33,11 +33,12 @@ function plan(trial: Trial): Plan {
     }),
   });
   return {
-    rounds: dependencies.flatMap((dependency) =>
-      dependency.traffic.targets
+    rounds: dependencies.flatMap((dependency) => {
+      const byTarget = dependency.traffic.targets
         .filter(({ kind }) => kind !== 'after-login')
-        .map((target, index) => hold(dependency, target, index > 0)),
-    ),
+        .map((target, index) => hold(dependency, target, index > 0));
+      return [...byTarget, ...byTarget.slice(0, 1).flatMap((round) => roundsByInput(trial, round))];
+    }),
     verify() {
       if (rows !== null && !hasBlockedInput)
         throw bypassed(dependencies, 'its rows arrived even while the proxy held its requests');

@@ -5,10 +5,10 @@
  * The aimed rounds spare a request without an input's ID, such as the lookup of a rate.
  */
 import type { Dependency } from '../dependency.ts';
-import { type Experiment, type Round, STORES_FAILURES } from '../experiment.ts';
+import { type Experiment, type Round, roundsByInput, STORES_FAILURES } from '../experiment.ts';
 import type { Target } from '../traffic.ts';
 import type { Trial } from '../trial.ts';
-import { injectIntoBatch, onDependency, REJECTION_MS, sustain } from '../write-faults.ts';
+import { injectIntoBatch, onDependency, REJECTION_MS, sustain, withRejectedDeadLetters } from '../write-faults.ts';
 
 const VARIATION_MS = 3000;
 
@@ -18,12 +18,11 @@ export const dependencyReset: Experiment = {
   plan(trial) {
     const used = trial.dependencies.filter(({ traffic }) => traffic.targets.length > 0);
     if (used.length === 0) return null;
-    return {
-      rounds: used.flatMap((each) =>
-        each.traffic.targets.map((target, index) => aimed(trial, each, target, index > 0)),
-      ),
-      lastRounds: used.map((each) => outage(trial, each)),
-    };
+    const rounds = used.flatMap((each) => {
+      const byTarget = each.traffic.targets.map((target, index) => aimed(trial, each, target, index > 0));
+      return [...byTarget, ...roundsByInput(trial, byTarget[0]!)];
+    });
+    return { rounds: withRejectedDeadLetters(trial, rounds), lastRounds: used.map((each) => outage(trial, each)) };
   },
   mayStopService: true,
 };
@@ -44,13 +43,16 @@ function aimed(trial: Trial, dependency: Dependency, target: Target, isOptional:
 }
 
 function outage(trial: Trial, dependency: Dependency): Round {
+  let hasRun = false;
   return {
-    isOptional: true,
     parkedMs: trial.spec.timeoutMs,
     async run() {
       const fault = onDependency(dependency, { kind: 'any', skip: 0, action: 'reset', lastSpared: 0 });
       // A service may handle the error of an open connection, but not that of a new one.
       dependency.proxy.dropConnections();
+      // A process that never reconnects has sent nothing in the first attempt, but a new one must connect.
+      if (hasRun) await trial.crash();
+      hasRun = true;
       const effect = `${dependency.name} was down`;
       const course = {
         effect,

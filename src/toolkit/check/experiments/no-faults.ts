@@ -127,9 +127,13 @@ async function learn(trial: Trial): Promise<void> {
     );
   }
   const judged = () => outputs.withoutFaults(trial.progress.cases);
-  if (outputs.names.includes(ROWS) && used.some((name) => name !== ROWS && !isForFailures(name))) {
-    // The row of an input may come later than its record, or the other way round.
-    await trial.until(() => judged().every(({ copies }) => copies.size > 1), { timeoutMs: trial.stallMs });
+  const expected = outputs.names.filter(
+    (name) => !isForFailures(name) || judged().some(({ copies }) => copies.has(name)),
+  );
+  if (expected.length > 1) {
+    // An input may reach one output later than another.
+    const isComplete = () => judged().every(({ copies }) => expected.every((name) => copies.has(name)));
+    await trial.until(isComplete, { timeoutMs: trial.stallMs, extraMs: trial.usualIntervalMs });
   }
   outputs.learn(judged());
 }
