@@ -10,7 +10,7 @@
  * connection is then closed. For an unsupported request version, the dispatcher sends UNSUPPORTED_VERSION in a version 0
  * response.
  */
-import { isOwnClient, REGISTRY_FEATURE } from '../base/client-traits.ts';
+import { isOwnClient, OTTLA_FEATURE, REGISTRY_FEATURE } from '../base/client-traits.ts';
 import { errorCode } from '../wire/errors.ts';
 import { apiVersionsRequest, apiVersionsResponse } from '../wire/schema/api-versions.ts';
 import type { InputOf } from '../wire/schema.ts';
@@ -75,8 +75,10 @@ export function apiVersionsHandler(
 
       const features = services.features();
       const supported = [...features.supported].filter(([, levels]) => context.apiVersion >= 4 || levels.min > 0);
-      if (isOwnClient(request.clientSoftwareName) && services.hasSchemas?.() === true)
-        supported.push([REGISTRY_FEATURE, { min: 1, max: 1 }]);
+      if (isOwnClient(request.clientSoftwareName)) {
+        supported.push([OTTLA_FEATURE, { min: 1, max: 1 }]);
+        if (services.hasSchemas?.() === true) supported.push([REGISTRY_FEATURE, { min: 1, max: 1 }]);
+      }
       const finalized = [...features.finalized].filter(([, level]) => level > 0);
       return {
         apiKeys: services.apis().map(versionsOf),

@@ -24,6 +24,8 @@ export interface ClientRequest {
 
 /** ApiVersions lists this feature only to Ottla's own clients, so that a command sends no HTTP to Apache Kafka. */
 export const REGISTRY_FEATURE = 'ottla.schema.registry';
+/** Every Ottla broker lists this feature to those clients. */
+export const OTTLA_FEATURE = 'ottla.broker';
 
 /** Whether the client is one of Ottla's brokers or commands. */
 export function isOwnClient(softwareName: string | null): boolean {

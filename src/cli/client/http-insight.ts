@@ -6,7 +6,9 @@ import type { Backend } from '../../toolkit/public/operations.ts';
 import { INT32_MAX } from './flag-values.ts';
 
 /** Apache Kafka logs an HTTP request as invalid, so no request follows one that has failed. */
-export function httpInsight(http: Backend): BrokerInsight {
+export function httpInsight(
+  http: Backend,
+): Required<Pick<BrokerInsight, 'relayLagWarning' | 'haveDeparted' | 'redirectConsumers' | 'explain'>> {
   let isServed = true;
   const unlessFailed = async <Result>(request: () => Promise<Result>): Promise<Result | undefined> => {
     try {
@@ -18,16 +20,7 @@ export function httpInsight(http: Backend): BrokerInsight {
     }
   };
 
-  const uncommittedTopics = async (group: string): Promise<string[] | null> => {
-    const details = await unlessFailed(() => http('describeGroup', { group }));
-    // A partition with a committed offset counts anyway, so the other partitions show the rest of the subscription.
-    return details?.partitions.flatMap(({ topic, committedOffset }) => (committedOffset === null ? topic : [])) ?? null;
-  };
-
   return {
-    groupOverviews: () => unlessFailed(() => http('groupOverviews', {})),
-    lastSubscriptions: (_coordinator, groupIds) => Promise.all(groupIds.map(uncommittedTopics)),
-
     async relayLagWarning(group) {
       try {
         if (isServed) await http('wait', { group, lag: INT32_MAX, timeoutMs: 0 });
@@ -57,7 +50,5 @@ export function httpInsight(http: Backend): BrokerInsight {
     },
 
     explain: async (options) => (isServed ? http('explain', options) : undefined),
-    fullDisk: async () => null,
-    lastFailedWrite: async () => null,
   };
 }

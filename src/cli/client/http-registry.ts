@@ -2,9 +2,8 @@
  * Calls a schema registry over HTTP. The broker's password goes only to a bootstrap address, and redirects are not
  * followed, because they could lead a login to another host.
  */
-import { OWN_SOFTWARE_NAME, REGISTRY_FEATURE } from '../../base/client-traits.ts';
+import { REGISTRY_FEATURE } from '../../base/client-traits.ts';
 import { systemClock, systemTimer } from '../../base/system.ts';
-import { version } from '../../base/version.ts';
 import { formatEndpoint } from '../../config/listeners.ts';
 import { httpsClientTls, tlsErrorText } from '../../net/tls-context.ts';
 import { isTransient, StatusError } from '../../toolkit/client/schemas/registry-api.ts';
@@ -22,7 +21,7 @@ import {
   sendHttp,
 } from '../../toolkit/control-api/remote/http-request.ts';
 import { TestkitError } from '../../toolkit/public/errors.ts';
-import { apiVersionsRequest, apiVersionsResponse } from '../../wire/schema/api-versions.ts';
+import { hasFeature } from './broker-features.ts';
 import {
   brokerApiClient,
   brokerLogin,
@@ -60,11 +59,7 @@ export async function mayHaveSubjects({ url, properties, session }: HttpRegistry
   const named = url ?? properties.registry.url;
   // Such a registry exists only in the JVM of a test.
   if (named !== null) return !named.startsWith('mock://');
-  const { client } = session;
-  const exchange = { request: apiVersionsRequest, response: apiVersionsResponse };
-  const request = { body: { clientSoftwareName: OWN_SOFTWARE_NAME, clientSoftwareVersion: version } };
-  const { body } = await client.retrying(() => client.sendToAny(exchange, request));
-  return body.supportedFeatures.some(({ name }) => name === REGISTRY_FEATURE);
+  return hasFeature(session.client, REGISTRY_FEATURE);
 }
 
 function brokerRegistry(options: HttpRegistryOptions): RegistryTransport {

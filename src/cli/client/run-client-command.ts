@@ -1,6 +1,7 @@
 /** Connects a client command to the cluster and the standard streams, and turns its outcome into an exit code. */
 
 import { setMaxListeners } from 'node:events';
+import { OTTLA_FEATURE } from '../../base/client-traits.ts';
 import { systemClock, systemRandom, systemTimer } from '../../base/system.ts';
 import { isLoopback } from '../../config/listeners.ts';
 import { checkedInput } from '../../toolkit/client/checked-input.ts';
@@ -11,6 +12,7 @@ import { KAFKA_OPERATIONS } from '../../toolkit/control-api/kafka-operations.ts'
 import type { OperationTable } from '../../toolkit/control-api/operation.ts';
 import { TestkitError } from '../../toolkit/public/errors.ts';
 import type { Backend } from '../../toolkit/public/operations.ts';
+import { hasFeature } from './broker-features.ts';
 import { brokerNotice, doubtAboutBroker } from './broker-notice.ts';
 import type { ClientCommand } from './client-command.ts';
 import { type ClientProperties, loadClientProperties } from './client-properties.ts';
@@ -20,6 +22,7 @@ import { connectionFlags } from './connection-flags.ts';
 import type { Context, KafkaOperation } from './context.ts';
 import { exitCodeOf, INCOMPATIBLE_EXIT_CODE, IncompatibleSchemaError, NegativeResultError } from './exit-codes.ts';
 import { httpBackend } from './http-backend.ts';
+import { httpGroupInsight } from './http-group-insight.ts';
 import { httpInsight } from './http-insight.ts';
 import { httpRegistry, mayHaveSubjects } from './http-registry.ts';
 import { findLocalBrokers, withClusterAddresses } from './local-brokers.ts';
@@ -62,8 +65,12 @@ export async function runClientCommand(command: ClientCommand, streams: Standard
     const waits = { clock: systemClock, timer: systemTimer, signal: ended.signal };
     // The HTTP API is normally on only on loopback, and a remote broker is more likely to be Apache Kafka.
     const isLocal = bootstrap.every(({ host }) => isLoopback(host));
-    const insight = isLocal ? { insight: httpInsight((name, input) => http(name, input)) } : {};
-    const client = new ClusterClient({ ...waits, brokers, ...insight });
+    const later: Backend = (name, input) => http(name, input);
+    const insight = {
+      ...httpGroupInsight(later, (): Promise<boolean> => hasFeature(client, OTTLA_FEATURE)),
+      ...(isLocal && httpInsight(later)),
+    };
+    const client: ClusterClient = new ClusterClient({ ...waits, brokers, insight });
     const session = { ...waits, random: systemRandom, client, warn: (message: string) => output.warn(message) };
 
     const http: Backend = httpBackend({ bootstrap, properties, session });

@@ -125,7 +125,7 @@ async function report(context: Context, check: DeliveryCheck): Promise<void> {
 }
 
 async function hasUnmetExperiments({ http, session }: Context): Promise<boolean> {
-  if (session.client.insight === undefined) return false;
+  if (session.client.insight?.explain === undefined) return false;
   const status = await http('chaosStatus', {}).catch(() => null);
   return status?.run?.experiments.some(({ state }) => state !== 'met') === true;
 }
@@ -134,7 +134,7 @@ type Outcome = DeliveryReport | TestkitError;
 
 /** Only a broker has the history of chaos and knows what a reset deleted, so it repeats the check if it can. */
 async function withBrokerDetail({ http, session }: Context, check: DeliveryCheck, own: Outcome): Promise<Outcome> {
-  if (session.client.insight === undefined) return own;
+  if (session.client.insight?.explain === undefined) return own;
   try {
     const detailed = await http('verifyDelivery', check).catch(asViolation);
     // The broker may see other records by now, or decode them with another registry.

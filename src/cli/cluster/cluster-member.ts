@@ -44,7 +44,7 @@ import { STOP_SIGNALS } from '../stop-signals.ts';
 import { type ChangeCommand, type ChangeReport, failureOf, type MemberPlacement } from './change-messages.ts';
 import type { QuorumCommand, QuorumReport } from './lost-quorum.ts';
 import type { BoundariesMessage } from './member-boundaries.ts';
-import { type CopyCommand, type CopyReport, copyOwnLogs } from './member-copy.ts';
+import { type CopyCommand, type CopyReport, copyOwnParts } from './member-copy.ts';
 import { type KdcCommand, type KdcRequest, SupervisorKdc } from './member-kdc.ts';
 import { MemberRelay, type RelayMessage } from './member-relay.ts';
 import { applyOwnSchemas, type SchemasCommand, type SchemasReport } from './member-schemas.ts';
@@ -226,7 +226,7 @@ export function runClusterMember(isForUser: (error: unknown) => error is Error):
         break;
       case 'copy':
         if (node === null) report({ kind: 'copied', failure: 'a broker was restarted' });
-        else void copyOwnLogs(node.testkit, command).then(report);
+        else void copyOwnParts(node.testkit, command).then(report);
         break;
       case 'boundaries':
         report({

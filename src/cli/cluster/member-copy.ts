@@ -1,7 +1,8 @@
 /**
  * Copies the snapshot of `--from` into a cluster whose brokers run in other processes. The supervisor sets the configs
  * and the groups' offsets with Kafka requests. No request can write records at given offsets, so it tells each leader
- * to fill its own logs. That goes over the IPC channel, because the links between brokers may be off.
+ * to fill its own logs, and each coordinator to restore its groups' subscriptions. That goes over the IPC channel,
+ * because the links between brokers may be off.
  */
 
 import type { ChildProcess } from 'node:child_process';
@@ -14,19 +15,26 @@ import type { TestkitNode } from '../../toolkit/control-api/link/cluster-links.t
 import type { StoredSnapshot } from '../../toolkit/control-api/reset/stored-snapshot.ts';
 import { readyTopic } from '../../toolkit/control-api/seeds/load-seeds.ts';
 import { copyLog } from '../../toolkit/control-api/snapshots/copy-log.ts';
-import { copyContent } from '../../toolkit/control-api/snapshots/copy-snapshot.ts';
+import {
+  copyContent,
+  type GroupSubscription,
+  restoreSubscriptions,
+} from '../../toolkit/control-api/snapshots/copy-snapshot.ts';
 import { requestOfMember } from './member-request.ts';
 
 /** Every broker has the snapshot since its start, so the message only names the partitions. */
 export interface CopyCommand {
   readonly kind: 'copy';
   readonly partitions: readonly { readonly topic: string; readonly partition: number }[];
+  readonly groups?: readonly GroupSubscription[];
 }
 
 export interface CopyReport {
   readonly kind: 'copied';
   /** Null if all logs were copied. */
   readonly failure: string | null;
+  /** Whether the subscriptions of all groups were restored. */
+  readonly hasGroups?: boolean;
 }
 
 /** Runs in the supervisor, after it has created the topics. */
@@ -40,6 +48,8 @@ export function copyToMembers(
 ): Promise<void> {
   return copyContent(session.client, from, {
     nodeId: 1,
+    copySubscriptions: async (nodeId, groups) =>
+      (await requestCopy(nodeId, processOf(nodeId), { partitions: [], groups })).hasGroups === true,
     async copyLogs() {
       const logs: { topic: string; partition: number; leader: number }[] = [];
       const loaded: LogBoundary[] = [];
@@ -55,7 +65,7 @@ export function copyToMembers(
       }
       await shareBoundaries(loaded);
       const byLeader = [...groupedBy(logs, ({ leader }) => leader)];
-      await Promise.all(byLeader.map(([nodeId, partitions]) => requestCopy(nodeId, processOf(nodeId), partitions)));
+      await Promise.all(byLeader.map(([nodeId, partitions]) => requestCopy(nodeId, processOf(nodeId), { partitions })));
     },
   });
 }
@@ -63,15 +73,16 @@ export function copyToMembers(
 async function requestCopy(
   nodeId: number,
   child: ChildProcess | null,
-  partitions: CopyCommand['partitions'],
-): Promise<void> {
-  const report = await requestOfMember<CopyCommand, CopyReport>(child, { kind: 'copy', partitions }, 'copied');
+  parts: Omit<CopyCommand, 'kind'>,
+): Promise<CopyReport> {
+  const report = await requestOfMember<CopyCommand, CopyReport>(child, { kind: 'copy', ...parts }, 'copied');
   if (report === null) throw new Error(`broker ${nodeId} exited`);
   if (report.failure !== null) throw new Error(report.failure);
+  return report;
 }
 
 /** Runs in a broker. */
-export async function copyOwnLogs(node: TestkitNode, { partitions }: CopyCommand): Promise<CopyReport> {
+export async function copyOwnParts(node: TestkitNode, { partitions, groups = [] }: CopyCommand): Promise<CopyReport> {
   const topics = new Map(node.startup().from!.topics.map((topic) => [topic.name, topic]));
   try {
     await Promise.all(
@@ -83,7 +94,7 @@ export async function copyOwnLogs(node: TestkitNode, { partitions }: CopyCommand
         return copyLog(node, leader, topics.get(topic)!.partitions[partition]!);
       }),
     );
-    return { kind: 'copied', failure: null };
+    return { kind: 'copied', failure: null, hasGroups: await restoreSubscriptions(node, groups) };
   } catch (error) {
     return { kind: 'copied', failure: errorMessage(error) };
   }

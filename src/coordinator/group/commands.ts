@@ -117,6 +117,8 @@ export interface GroupReset {
   readonly topics: ReadonlyMap<string, { readonly topicId: Uuid; readonly startOffsets: readonly Offset[] }>;
   /** The offsets to commit, by group id. They belong to `topics`. */
   readonly offsets: ReadonlyMap<string, readonly RestoredOffset[]>;
+  /** The topics that each restored group covers until a member joins it, by group id. */
+  readonly subscriptions?: ReadonlyMap<string, readonly string[]>;
   /** The topics that were left alone, whose committed offsets stay as they are. */
   readonly keptTopics: ReadonlySet<string>;
 }
@@ -139,6 +141,8 @@ export type GroupCommand =
       readonly topics: readonly { readonly name: string; readonly partitions: readonly number[] }[];
     }
   | { readonly kind: 'deleteGroups'; readonly groupIds: readonly string[] }
+  | { readonly kind: 'restoreSubscription'; readonly groupId: string; readonly topics: readonly string[] }
+  | { readonly kind: 'forgetTopics'; readonly names: readonly string[] }
   | { readonly kind: 'resetGroups'; readonly groupIds: readonly string[]; readonly reset: GroupReset }
   | {
       readonly kind: 'topicsDeleted';
@@ -224,6 +228,8 @@ export interface GroupResponses extends ShareResponses, StreamsResponses {
   deleteOffsets: OffsetDeleteResult;
   deleteGroups: readonly DeletedGroup[];
   resetGroups: null;
+  restoreSubscription: null;
+  forgetTopics: null;
   topicsDeleted: null;
   memberExpired: null;
   initialDelayPassed: null;

@@ -168,7 +168,10 @@ export class GroupCoordinatorService implements GroupCoordinator, GroupCoordinat
   }
 
   topicsDeleted(topics: DeletedTopics): void {
-    if (topics.length > 0) void this.#removeOffsetsOf(topics);
+    if (topics.length === 0) return;
+    const names = topics.map(({ name }) => name);
+    void this.#runtime.submitAll({ kind: 'forgetTopics', names }, (shard) => shard.hasFormerTopics);
+    void this.#removeOffsetsOf(topics);
   }
 
   /**

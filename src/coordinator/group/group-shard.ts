@@ -25,6 +25,7 @@ import {
 import { ConsumerClassicMembers } from './consumer/consumer-classic-members.ts';
 import { noConsumerGroup } from './consumer/consumer-group-description.ts';
 import { ConsumerGroups } from './consumer/consumer-groups.ts';
+import type { GroupTopics } from './former-topics.ts';
 import type { GroupConfig } from './group-config.ts';
 import type {
   DescribedConsumerGroup,
@@ -42,7 +43,7 @@ import { GroupStore } from './group-store.ts';
 import { type AssignedMember, assignedMember } from './member-assignments.ts';
 import { isRecordOf } from './modern/modern-records.ts';
 import { GroupOffsets } from './offsets/group-offsets.ts';
-import { resetGroup } from './offsets/group-reset.ts';
+import { resetGroup, restoreSubscription } from './offsets/group-reset.ts';
 import { OffsetExpiry } from './offsets/offset-expiry.ts';
 import { OffsetStore } from './offsets/offset-store.ts';
 import { isShareCommand } from './share/share-commands.ts';
@@ -108,6 +109,11 @@ export class GroupShard implements CoordinatorShard<GroupCommand, GroupResponse,
     return this.#created.consumer !== undefined || this.#created.share !== undefined;
   }
 
+  /** Whether the command `forgetTopics` has any effect. */
+  get hasFormerTopics(): boolean {
+    return !this.#groups.formerTopics.isEmpty;
+  }
+
   handle(command: GroupCommand, nowMs: number): GroupDecision {
     const decision = new DecisionBuilder(nowMs);
     if (isShareCommand(command)) return decision.build(this.share.handle(command, decision));
@@ -163,6 +169,13 @@ export class GroupShard implements CoordinatorShard<GroupCommand, GroupResponse,
         for (const groupId of command.groupIds) {
           resetGroup({ groupId, group: this.#lookup.forWrite(groupId), store: this.#offsets }, command.reset, decision);
         }
+        return decision.build(null, true);
+      case 'restoreSubscription':
+        if (this.#lookup.forWrite(command.groupId) === undefined)
+          restoreSubscription(command.groupId, command.topics, decision);
+        return decision.build(null);
+      case 'forgetTopics':
+        this.#groups.formerTopics.topicsDeleted(command.names);
         return decision.build(null, true);
       case 'topicsDeleted':
         this.#groupOffsets.topicsDeleted(command.topics, decision, command.groupIds);
@@ -311,7 +324,7 @@ export class GroupShard implements CoordinatorShard<GroupCommand, GroupResponse,
   replay(record: GroupRecord, origin: RecordOrigin): void {
     switch (record.kind) {
       case 'offsetCommit':
-        if (record.value !== null) this.#groups.replayOffsetOf(record.groupId);
+        if (record.value !== null) this.#groups.replayOffsetOf(record.groupId, record.topic);
         this.#offsets.replay(record, origin);
         return;
       case 'groupMetadata':
@@ -409,8 +422,13 @@ export class GroupShard implements CoordinatorShard<GroupCommand, GroupResponse,
     return [...(members ?? [])].map((member) => assignedMember(member, image));
   }
 
-  lastSubscription(groupId: string, committedOffset: Offset): readonly string[] | null {
-    return this.#groups.lastSubscription(groupId, committedOffset);
+  /** Reads the latest state, because a classic group's description is ahead of the committed state too. */
+  topicsOf(groupId: string): GroupTopics | null {
+    return this.#groups.topicsOf(groupId);
+  }
+
+  wasDeleted(groupId: string): boolean {
+    return this.#groups.wasDeleted(groupId);
   }
 
   /** Returns the streams group as of `atOffset`. If there is none, returns the message for GROUP_ID_NOT_FOUND. */

@@ -7,12 +7,16 @@
  */
 import type { Offset } from '../../base/flavor.ts';
 import { type SnapshotRegistry, TimelineMap } from '../../base/timeline-map.ts';
-import { ConsumerGroup } from './consumer/consumer-group.ts';
+import { ConsumerGroup, type ConsumerMember } from './consumer/consumer-group.ts';
 import { subscribedTopicsOf } from './consumer/embedded-protocol.ts';
+import { FormerTopics, type GroupTopics } from './former-topics.ts';
 import type { GroupMetadataRecord, OtherGroupRecord } from './group-records.ts';
 import type { ConsumerGroupRecord, ShareGroupRecord, StreamsGroupRecord } from './modern/modern-records.ts';
-import { ShareGroup } from './share/share-group.ts';
+import { ShareGroup, subscribedNamesOf } from './share/share-group.ts';
 import { StreamsGroup } from './streams/streams-group.ts';
+import { inputTopicsOf } from './streams/topology/topology.ts';
+
+const DELETED_IDS_MAX = 10_000;
 
 export interface PersistedMember {
   readonly memberId: string;
@@ -54,18 +58,16 @@ export class GroupStore {
   readonly #shareGroups: TimelineMap<string, ShareGroup>;
   /** The records that Ottla does not decode. The map's key is the record's key, converted to a latin1 string. */
   readonly #others: TimelineMap<string, OtherGroupRecord>;
-  /**
-   * The topics of the members that left a classic or KIP-848 group last. Kafka has no record for this, so it is lost if
-   * the shard is loaded after compaction has removed those members.
-   */
-  readonly #lastSubscriptions: TimelineMap<string, readonly string[]>;
+  readonly formerTopics: FormerTopics;
+  /** The IDs of the groups that were deleted last, oldest first. */
+  #deletedIds = new Set<string>();
 
   constructor(registry: SnapshotRegistry) {
     this.#registry = registry;
     this.#groups = new TimelineMap(registry);
     this.#shareGroups = new TimelineMap(registry);
     this.#others = new TimelineMap(registry);
-    this.#lastSubscriptions = new TimelineMap(registry);
+    this.formerTopics = new FormerTopics(registry);
   }
 
   get(groupId: string, atOffset?: Offset): PersistedGroup | undefined {
@@ -81,8 +83,29 @@ export class GroupStore {
     return this.#groups.entries(atOffset);
   }
 
-  lastSubscription(groupId: string, atOffset: Offset): readonly string[] | null {
-    return this.#lastSubscriptions.get(groupId, atOffset) ?? null;
+  /** Returns null for a missing group, and for a group of consumers whose topics are unknown. */
+  topicsOf(groupId: string): GroupTopics | null {
+    const group = this.#groups.get(groupId);
+    switch (group?.kind) {
+      case undefined:
+        return null;
+      case 'classic':
+        if (group.protocolType !== 'consumer') return { topics: [], unsubscribed: [] };
+        return this.formerTopics.with(groupId, group.members.flatMap(classicTopicsOf));
+      case 'consumer':
+        return this.formerTopics.with(
+          groupId,
+          [...group.members()].flatMap((member) => consumerTopicsOf(group, member)),
+        );
+      case 'share':
+        return this.formerTopics.with(groupId, [...subscribedNamesOf(group.members())]);
+      case 'streams':
+        return this.formerTopics.with(groupId, group.topology()?.subtopologies.flatMap(inputTopicsOf) ?? []);
+    }
+  }
+
+  wasDeleted(groupId: string): boolean {
+    return this.#deletedIds.has(groupId) && !this.#groups.has(groupId);
   }
 
   shareGroups(): IterableIterator<ShareGroup> {
@@ -95,8 +118,12 @@ export class GroupStore {
   }
 
   /** Replays an offset commit, which creates a simple group if the group does not exist. */
-  replayOffsetOf(groupId: string): void {
-    if (!this.#groups.has(groupId)) this.#groups.set(groupId, SIMPLE_GROUP);
+  replayOffsetOf(groupId: string, topic: string): void {
+    const group = this.#groups.get(groupId);
+    if (group === undefined) this.#groups.set(groupId, SIMPLE_GROUP);
+    else if ((group.kind === 'classic' ? group.members.length : group.memberCount) === 0) {
+      this.formerTopics.sought(groupId, topic);
+    }
   }
 
   replayGroupMetadata(record: GroupMetadataRecord): void {
@@ -107,13 +134,9 @@ export class GroupStore {
       if (previous?.kind === 'classic') this.#delete(groupId);
       return;
     }
-    if (value.members.length === 0 && previous?.kind === 'classic' && previous.members.length > 0) {
-      const subscriptions = previous.members.map(({ subscription }) => subscription);
-      this.#setLastSubscription(
-        groupId,
-        previous.protocolType === 'consumer' ? subscribedTopicsOf(subscriptions) : null,
-      );
-    }
+    const before = previous?.kind === 'classic' ? previous : SIMPLE_GROUP;
+    if (before.members.length === 0 && value.members.length > 0) this.formerTopics.forget(groupId);
+    else if (before.protocolType === 'consumer') this.#classicMembersChanged(groupId, before.members, value.members);
     this.#groups.set(groupId, {
       kind: 'classic',
       protocolType: value.protocolType === '' ? null : value.protocolType,
@@ -139,20 +162,28 @@ export class GroupStore {
   replayConsumer(record: ConsumerGroupRecord): void {
     const group = this.#groupOf(record, ConsumerGroup);
     if (group === undefined) return;
-    const leaving =
-      record.kind === 'consumerMember' && record.value === null ? group.member(record.memberId) : undefined;
-    if (leaving !== undefined && group.memberCount === 1) {
-      const matched = group.regexes().get(leaving.subscribedTopicRegex)?.topics ?? [];
-      this.#setLastSubscription(record.groupId, new Set([...leaving.subscribedTopicNames, ...matched]));
-    }
     if (record.kind === 'consumerEpoch' && record.value === null) this.#delete(record.groupId);
+    else if (record.kind === 'consumerMember') this.#replayConsumerMember(group, record);
     else group.replay(record);
+  }
+
+  #replayConsumerMember(group: ConsumerGroup, record: Extract<ConsumerGroupRecord, { kind: 'consumerMember' }>): void {
+    const { groupId } = record;
+    if (group.memberCount === 0 && record.value !== null) this.formerTopics.forget(groupId);
+    const before = group.member(record.memberId);
+    group.replay(record);
+    if (before === undefined) return;
+    const after = group.member(record.memberId);
+    const isSubscribed =
+      after !== undefined && (after.subscribedTopicNames.length > 0 || after.subscribedTopicRegex !== '');
+    const topics = isSubscribed ? consumerTopicsOf(group, after) : null;
+    this.formerTopics.memberChanged(groupId, consumerTopicsOf(group, before), topics);
   }
 
   replayStreams(record: StreamsGroupRecord): void {
     const group = this.#groupOf(record, StreamsGroup);
     if (group === undefined) return;
-    if (record.kind === 'streamsEpoch' && record.value === null) this.#groups.delete(record.groupId);
+    if (record.kind === 'streamsEpoch' && record.value === null) this.#delete(record.groupId);
     else group.replay(record);
   }
 
@@ -161,22 +192,42 @@ export class GroupStore {
     const group = this.#groupOf(record, ShareGroup);
     if (group === undefined) return;
     if (record.kind === 'shareEpoch' && record.value === null) {
-      this.#groups.delete(groupId);
+      this.#delete(groupId);
       this.#shareGroups.delete(groupId);
       return;
     }
     if (this.#shareGroups.get(groupId) !== group) this.#shareGroups.set(groupId, group);
+    if (record.kind === 'shareMember') {
+      if (group.memberCount === 0 && record.value !== null) this.formerTopics.forget(groupId);
+      const before = group.member(record.memberId)?.subscribedTopicNames ?? [];
+      const after = record.value?.subscribedTopicNames ?? [];
+      this.formerTopics.memberChanged(groupId, before, after.length === 0 ? null : after);
+    }
     group.replay(record);
   }
 
-  #setLastSubscription(groupId: string, topics: ReadonlySet<string> | null): void {
-    if (topics === null || topics.size === 0) this.#lastSubscriptions.delete(groupId);
-    else this.#lastSubscriptions.set(groupId, [...topics]);
+  /** A static member stays the same member when its ID changes. */
+  #classicMembersChanged(groupId: string, before: readonly Subscriber[], after: readonly Subscriber[]): void {
+    const keyOf = ({ groupInstanceId, memberId }: Subscriber): string => groupInstanceId ?? memberId;
+    const staying = new Map(after.map((member) => [keyOf(member), member]));
+    for (const member of before) {
+      if (!staying.has(keyOf(member))) this.formerTopics.memberChanged(groupId, classicTopicsOf(member), null);
+    }
+    for (const member of before) {
+      const updated = staying.get(keyOf(member));
+      if (updated === undefined || updated.subscription.equals(member.subscription)) continue;
+      const topics = classicTopicsOf(updated);
+      this.formerTopics.memberChanged(groupId, classicTopicsOf(member), topics.length === 0 ? null : topics);
+    }
   }
 
   #delete(groupId: string): void {
     this.#groups.delete(groupId);
-    this.#lastSubscriptions.delete(groupId);
+    this.formerTopics.forget(groupId);
+    // A full set loses its older half at once, because V8 is slow to find the first key after many deletions.
+    if (this.#deletedIds.size >= DELETED_IDS_MAX)
+      this.#deletedIds = new Set([...this.#deletedIds].slice(DELETED_IDS_MAX / 2));
+    this.#deletedIds.add(groupId);
   }
 
   /**
@@ -201,6 +252,20 @@ export class GroupStore {
     if (record.value === null) this.#others.delete(key);
     else this.#others.set(key, record);
   }
+}
+
+type Subscriber = Pick<PersistedMember, 'memberId' | 'groupInstanceId' | 'subscription'>;
+
+function classicTopicsOf({ subscription }: Subscriber): string[] {
+  return [...(subscribedTopicsOf([subscription]) ?? [])];
+}
+
+function consumerTopicsOf(
+  group: ConsumerGroup,
+  { subscribedTopicNames, subscribedTopicRegex }: ConsumerMember,
+): string[] {
+  const matched = subscribedTopicRegex === '' ? undefined : group.regexes().get(subscribedTopicRegex)?.topics;
+  return [...subscribedTopicNames, ...(matched ?? [])];
 }
 
 function isSimple(group: PersistedGroup): boolean {

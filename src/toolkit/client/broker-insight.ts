@@ -1,7 +1,9 @@
+import type { TopicPartition } from '../../base/topic-partition.ts';
 import type { ConfigTable } from '../../config/config-key.ts';
 import type { EmulatedKind } from '../../config/emulated-settings.ts';
+import type { GroupTopics } from '../../coordinator/group/former-topics.ts';
 import type { ExplainOptions, Explanation } from '../public/explain.ts';
-import type { GroupOverview } from '../public/groups.ts';
+import type { GroupOverview, WaitCondition } from '../public/groups.ts';
 
 /** Once the records below `endOffset` are deleted, a consumer that is behind continues after them. */
 export interface Redirect {
@@ -16,10 +18,19 @@ export interface Redirect {
 export interface BrokerInsight {
   /** Only the CLI has this. It resolves with undefined if the broker is known to lack the HTTP API. */
   explain?(options: ExplainOptions): Promise<Explanation | undefined>;
-  /** Only the CLI has this, because its `lastSubscriptions` takes a request per group. It resolves with undefined on failure. */
+  /** Only the CLI has this, because its `groupTopics` takes a request per group. It resolves with undefined on failure. */
   groupOverviews?(): Promise<GroupOverview[] | undefined>;
-  /** Returns the topics that each group's last members subscribed to, or null where the coordinator does not know. */
-  lastSubscriptions(coordinator: number, groupIds: readonly string[]): Promise<(readonly string[] | null)[]>;
+  /** Returns the topics of each group's present and former members, or null where the coordinator does not know them. */
+  groupTopics(coordinator: number, groupIds: readonly string[]): Promise<(GroupTopics | null)[]>;
+  /** Whether the group is known to get aborted records. `next` has its next records if it did not get them. */
+  readsUncommitted(
+    group: { readonly id: string; readonly type: string; readonly coordinator: number },
+    next: readonly (TopicPartition & { readonly offset: number })[],
+  ): Promise<boolean>;
+  /** Whether the group is missing because it has been deleted. */
+  wasDeleted(groupId: string): Promise<boolean>;
+  /** Only the CLI has this, because its `groupTopics` lacks the unsubscribed topics. The broker checks the condition once. */
+  isMet?(condition: WaitCondition): Promise<boolean>;
   /** Returns sentences that name the fault which fills this broker's disk, or null if there is none. */
   fullDisk(nodeId: number): Promise<string | null>;
   /** Returns sentences about the last write to the topic that failed, if the caller may read the event that reports it. */

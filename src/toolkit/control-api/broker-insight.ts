@@ -11,6 +11,7 @@ import { disconnectedClients } from './clients/disconnected-clients.ts';
 import { readHistory, readTransactionEnds } from './delivery/history.ts';
 import { readEvents } from './events/node-events.ts';
 import { fullDiskFault } from './faults/broker-faults.ts';
+import { groupInsight, groupNodeOperations } from './group-insight.ts';
 import {
   type Caller,
   type ClusterLinks,
@@ -21,15 +22,6 @@ import {
 
 /** The responses only add detail, so a broker that is slow or does not offer them must not delay the call for long. */
 const CALL_TIMEOUT_MS = 5000;
-
-const lastSubscriptions: NodeOperation<readonly string[], (readonly string[] | null)[]> = {
-  name: 'groups.lastSubscriptions',
-  run: (node, groupIds) =>
-    groupIds.map((id) => {
-      const outcome = node.groups.shards.read(id, (shard, committed) => shard.lastSubscription(id, committed));
-      return outcome.kind === 'done' ? outcome.value : null;
-    }),
-};
 
 const resetOffsets: NodeOperation<string, [partition: number, offset: number][]> = {
   name: 'reset.offsets',
@@ -42,7 +34,7 @@ const resetOffsets: NodeOperation<string, [partition: number, offset: number][]>
 
 export const insightNodeOperations = (): NodeOperations => [
   resetOffsets,
-  lastSubscriptions,
+  ...groupNodeOperations(),
   fullDiskFault,
   readHistory,
   readTransactionEnds,
@@ -59,7 +51,7 @@ export function brokerInsight(cluster: ClusterLinks, caller: Caller): BrokerInsi
   };
 
   return {
-    lastSubscriptions: async (coordinator, ids) => (await ask(coordinator, lastSubscriptions, ids)) ?? [],
+    ...groupInsight({ ask, askAll: (operation, args) => askAll(cluster, operation, args), home: () => cluster.home }),
     async fullDisk(nodeId) {
       const id = await ask(nodeId, fullDiskFault, null);
       return id === null

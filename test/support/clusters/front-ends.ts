@@ -8,7 +8,8 @@ import { ottlaMainPath } from './brokers.ts';
 export const TESTKIT_KINDS = ['broker', 'cluster', 'remote broker', 'processes'] as const;
 export type TestkitKind = (typeof TESTKIT_KINDS)[number];
 
-export interface TestkitOptions extends Pick<BrokerOptions, 'topics' | 'config' | 'users' | 'acl' | 'kerberos'> {
+export interface TestkitOptions
+  extends Pick<BrokerOptions, 'topics' | 'config' | 'users' | 'acl' | 'kerberos' | 'from'> {
   /** More arguments for `ottla`. They apply only to 'processes'. */
   readonly args?: readonly string[];
   /** Receives the function that stops the brokers. A file that shares them passes its own, and calls that in `afterAll`. */

@@ -54,6 +54,13 @@ export function subscribedTopicsOf(subscriptions: Iterable<Buffer>): Set<string>
   }
 }
 
+export function writeSubscription(topics: readonly string[]): Buffer {
+  const writer = new Writer(256);
+  writer.int16(0);
+  encodeInto(consumerProtocolSubscription, 0, { topics: [...topics], userData: null }, writer);
+  return writer.toBuffer();
+}
+
 /**
  * Returns the partitions by topic id, omitting topics that do not exist. Throws WireError if the bytes are malformed.
  */

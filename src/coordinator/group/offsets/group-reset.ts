@@ -1,7 +1,8 @@
 /** Returns groups to a snapshot, for the control API's reset. */
 import type { DecisionBuilder, GroupReset, RestoredOffset } from '../commands.ts';
+import { writeSubscription } from '../consumer/embedded-protocol.ts';
 import type { GroupOperations } from '../group-operations.ts';
-import { newOffsetCommitRecord, newOffsetCommitTombstone } from '../group-records.ts';
+import { newGroupMetadataRecord, newOffsetCommitRecord, newOffsetCommitTombstone } from '../group-records.ts';
 import type { OffsetStore } from './offset-store.ts';
 
 /**
@@ -14,7 +15,7 @@ import type { OffsetStore } from './offset-store.ts';
  */
 export function resetGroup(
   { groupId, group, store }: { groupId: string; group: GroupOperations | undefined; store: OffsetStore },
-  { topics, offsets, keptTopics }: GroupReset,
+  { topics, offsets, subscriptions, keptTopics }: GroupReset,
   decision: DecisionBuilder,
 ): void {
   // A share group is reset separately, because its state is in the share coordinator.
@@ -44,6 +45,7 @@ export function resetGroup(
     decision.records.push(newOffsetCommitTombstone({ groupId, topic, partition }));
   }
   if (!isKept && group !== undefined) decision.records.push(...group.tombstones());
+  if (!isKept && wanted.size > 0) restoreSubscription(groupId, subscriptions?.get(groupId) ?? [], decision);
   for (const { topic, partition, offset, metadata } of wanted.values()) {
     const { topicId } = topics.get(topic)!;
     const current = isKept ? store.get(groupId, topic, partition) : undefined;
@@ -51,4 +53,27 @@ export function resetGroup(
     const value = { offset, leaderEpoch: -1, metadata, commitTimestamp: decision.nowMs, expireTimestamp: -1, topicId };
     decision.records.push(newOffsetCommitRecord({ groupId, topic, partition, value }));
   }
+}
+
+/**
+ * Creates an empty classic group whose last member subscribed to the topics. The records are those of a member that came
+ * and went, so the subscription survives a restart or a change of the coordinator, as that of any empty group does.
+ */
+export function restoreSubscription(groupId: string, topics: readonly string[], decision: DecisionBuilder): void {
+  if (topics.length === 0) return;
+  const member = {
+    memberId: 'snapshot',
+    groupInstanceId: null,
+    clientId: '',
+    clientHost: '',
+    rebalanceTimeout: 0,
+    sessionTimeout: 0,
+    subscription: writeSubscription(topics),
+    assignment: Buffer.alloc(0),
+  };
+  const group = { protocolType: 'consumer', generation: 0, currentStateTimestamp: decision.nowMs };
+  decision.records.push(
+    newGroupMetadataRecord(groupId, { ...group, protocol: 'range', leader: member.memberId, members: [member] }),
+    newGroupMetadataRecord(groupId, { ...group, protocol: null, leader: null, members: [] }),
+  );
 }

@@ -12,8 +12,9 @@ import { defaultWaitMs } from '../wait-timeouts.ts';
 import { warnOfDeletedUnread } from './deleted-unread.ts';
 import { holdersOf } from './holders.ts';
 import { type GroupLag, lagOf } from './lag.ts';
+import { hasSubscribers } from './last-subscription.ts';
 import { locate } from './log-offsets.ts';
-import { existingGroup, type FoundGroup } from './membership.ts';
+import { type FoundGroup, findGroup, unknownGroup } from './membership.ts';
 import { listed, membersPhrase, partitionName } from './phrases.ts';
 import { type Poll, pollUntil, type Seen } from './polling.ts';
 import { leadersProblem } from './topic-readiness.ts';
@@ -95,15 +96,37 @@ function groupCondition(
   return {
     goal: `group ${quoted(id)} to ${goals.join(' and ')}`,
     async check() {
-      const group = await existingGroup(client, id);
+      const group = await findGroup(client, id);
+      if (group === null) {
+        // A deleted group has lost its offsets, so its lag is unknown.
+        if (members === 0 && lag === undefined && (await client.insight?.wasDeleted(id)) === true) return null;
+        throw await unknownGroup(client, id);
+      }
       const problem = checksMembers ? await membersProblem(group, members) : null;
       if (problem !== null || lag === undefined) return problem;
       if (group.subscribedTopics === null) return `${stateOf(group)} Its topics are unknown until the rebalance ends.`;
-      measured = [group, await lagOf(group)];
-      return lagProblem(...measured, lag);
+      measured = [group, withoutUnsubscribed(await lagOf(group))];
+      const seen = lagProblem(...measured, lag);
+      if (seen === null || abandonedTopics(...measured).length === 0) return seen;
+      // The broker may know that a member has unsubscribed from these topics, and then gives its own warnings.
+      measured = undefined;
+      return (await client.insight?.isMet?.({ group: id, lag })) === true ? null : seen;
     },
     warn: (session) => measured && warnOfDeletedUnread(session, ...measured),
   };
+}
+
+function withoutUnsubscribed(measured: GroupLag): GroupLag {
+  const unsubscribed = new Set(measured.unsubscribed);
+  const partitions = measured.partitions.filter(({ topic }) => !unsubscribed.has(topic));
+  return { ...measured, partitions, lag: partitions.reduce((sum, { lag }) => sum + (lag ?? 0), 0) };
+}
+
+/** Returns the topics with lag to which no present member subscribes. */
+function abandonedTopics(group: FoundGroup, { partitions }: GroupLag): string[] {
+  if (!hasSubscribers(group)) return [];
+  const abandoned = partitions.filter(({ topic, lag }) => lag !== 0 && !group.subscribedTopics?.has(topic));
+  return [...new Set(abandoned.map(({ topic }) => topic))];
 }
 
 function stateOf({ state, members }: FoundGroup): string {
@@ -122,7 +145,8 @@ async function membersProblem(group: FoundGroup, count: number | undefined): Pro
   return unassigned.length === 0 ? null : `${stateOf(group)} No member has ${listed(unassigned, partitionName)} yet.`;
 }
 
-function lagProblem(group: FoundGroup, { partitions, lag, next, hiddenTopics }: GroupLag, lagMax: number): Seen | null {
+function lagProblem(group: FoundGroup, measured: GroupLag, lagMax: number): Seen | null {
+  const { partitions, lag, next, hiddenTopics } = measured;
   if (hiddenTopics.length > 0) {
     const message = 'The group subscribes to a topic for which the caller lacks the Describe permission.';
     throw requestError(`measure the lag of group ${quoted(group.id)}`, 'TOPIC_AUTHORIZATION_FAILED', message);
@@ -143,6 +167,10 @@ function lagProblem(group: FoundGroup, { partitions, lag, next, hiddenTopics }: 
     return `${each.lag} on ${partitionName(each)} (${committed}, end ${each.endOffset}${blocked})`;
   };
   const facts = `The lag is ${lag}: ${listed(lagging, phraseOf)}. ${stateOf(group)}`;
+  const abandoned = abandonedTopics(group, measured);
+  if (abandoned.length > 0) {
+    return `${facts} No member subscribes to ${listed(abandoned, quoted)}, so its consumer has left or has yet to join.`;
+  }
   if (group.members.length === 0) return facts;
   return group.type === 'share' ? `${facts} ${words.hint}` : { facts, guess: words.hint };
 }

@@ -14,14 +14,14 @@ import {
   totalLag,
 } from './group-overviews.ts';
 import { describeGroup } from './groups.ts';
-import { hasLostItsMembers } from './last-subscription.ts';
+import { hasSubscribers } from './last-subscription.ts';
 import { batchesByCoordinator, type ListedBatch, listGroupsWithCoordinators } from './list-groups.ts';
 import { nextRecords } from './next-record.ts';
 import { partitionName } from './phrases.ts';
 
 type GroupWithLag = Omit<GroupOverview, 'topics'>;
 type Logs = ReadonlyMap<string, Log[]>;
-/** Ottla's own overviews by group ID, which include the topics that the last members subscribed to. */
+/** Ottla's own overviews by group ID, which include the topics of the members that have left. */
 type Overviews = ReadonlyMap<string, GroupOverview>;
 
 const DESCRIBED_AT_ONCE = 16;
@@ -31,8 +31,9 @@ const SCANNED_AT_ONCE = 50;
 export async function groupLags(session: ClientSession): Promise<GroupWithLag[]> {
   const { client } = session;
   const listed = await client.retrying(() => listGroupsWithCoordinators(client));
-  const hasEmptyGroups = listed.some(({ summary }) => summary.state === 'Empty' && summary.protocolType === 'consumer');
-  const reported = hasEmptyGroups ? await client.insight?.groupOverviews?.() : undefined;
+  const reported = listed.some(({ summary }) => hasSubscribers(summary))
+    ? await client.insight?.groupOverviews?.()
+    : undefined;
   const overviews = reported && new Map(reported.map((each) => [each.id, each]));
 
   const groups: GroupWithLag[] = [];
@@ -89,11 +90,13 @@ function isComplete({ membership, offsets }: DescribedGroup): boolean {
  * full is right if that adds no lag, or if the broker has arrived at the same sum.
  */
 function isSubscriptionCertain(group: DescribedGroup, logs: Logs, overviews: Overviews): boolean {
-  if (!hasLostItsMembers(group.membership!)) return true;
+  const membership = group.membership!;
+  if (!hasSubscribers(membership)) return true;
   const overview = overviews.get(group.summary.id);
-  if (overview?.memberCount !== 0) return false;
+  if (overview?.memberCount !== membership.members.length) return false;
   const lag = totalLag(group, logs);
-  const subscribed = new Set(overview.topics.filter((topic) => !group.offsets!.has(topic)));
+  const uncommitted = overview.topics.filter((topic) => !group.offsets!.has(topic));
+  const subscribed = new Set([...(membership.subscribedTopics ?? []), ...uncommitted]);
   return lag === overview.lag || lag === totalLag({ ...group, subscribed }, logs);
 }
 

@@ -103,7 +103,7 @@ export async function describeAll(
   return summaries.map((summary) => {
     const membership = memberships.get(summary.id);
     const progress = offsets.get(summary.id);
-    const subscribed = membership && readTopics(membership, progress?.keys() ?? []);
+    const subscribed = membership && readTopics(membership, progress?.keys() ?? []).subscribed;
     return { summary, membership, subscribed, offsets: progress };
   });
 }

@@ -8,7 +8,7 @@ import { holdersOf } from './holders.ts';
 import { readTopicsOf } from './last-subscription.ts';
 import { locate, logRanges } from './log-offsets.ts';
 import type { FoundGroup } from './membership.ts';
-import { type NextRecord, nextRecords } from './next-record.ts';
+import { type LogPosition, type NextRecord, nextRecords } from './next-record.ts';
 import { partitionName } from './phrases.ts';
 import { type Progress, shareProgress } from './share-offsets.ts';
 
@@ -22,6 +22,8 @@ export interface GroupLag {
   readonly ranges: ReadonlyMap<string, { readonly startOffset: number }>;
   /** The subscribed topics that the caller may not describe, and whose lag is therefore missing. */
   readonly hiddenTopics: readonly string[];
+  /** The topics that the members have chosen to give up, and which are listed only for their offsets. */
+  readonly unsubscribed: readonly string[];
 }
 
 export function progressOf(group: FoundGroup): Promise<Progress[]> {
@@ -34,7 +36,7 @@ export async function lagOf(group: FoundGroup): Promise<GroupLag> {
   // The offsets are read before the ends of the logs, so that the lag is never too low.
   const offsets = await progressOf(group);
   const readTopics = await readTopicsOf(group, [group]);
-  const subscribed = readTopics(
+  const { subscribed, unsubscribed } = readTopics(
     group,
     offsets.map(({ topic }) => topic),
   );
@@ -44,8 +46,8 @@ export async function lagOf(group: FoundGroup): Promise<GroupLag> {
   const relevant = located.filter((each) => subscribed.has(each.topic) || progress.has(partitionName(each)));
   const ranges = await logRanges(client, relevant);
 
-  const next = await nextRecords(
-    client,
+  const next = await nextRecordsOf(
+    group,
     relevant.flatMap((each) => {
       const range = ranges.get(partitionName(each));
       if (range === undefined) return [];
@@ -73,5 +75,23 @@ export async function lagOf(group: FoundGroup): Promise<GroupLag> {
     };
   });
 
-  return { partitions, lag: partitions.reduce((sum, { lag }) => sum + (lag ?? 0), 0), next, ranges, hiddenTopics };
+  return {
+    partitions,
+    lag: partitions.reduce((sum, { lag }) => sum + (lag ?? 0), 0),
+    next,
+    ranges,
+    hiddenTopics,
+    unsubscribed,
+  };
+}
+
+/** Aborted records are skipped, unless the group is known to get them. */
+async function nextRecordsOf(group: FoundGroup, positions: readonly LogPosition[]): Promise<Map<string, NextRecord>> {
+  const { client } = group;
+  const next = await nextRecords(client, positions);
+  const afterAborted = positions.filter((each) => next.get(partitionName(each))!.skipsAborted);
+  if (afterAborted.length === 0) return next;
+  const skipped = afterAborted.map((each) => ({ ...each, offset: next.get(partitionName(each))!.offset }));
+  if ((await client.insight?.readsUncommitted(group, skipped)) !== true) return next;
+  return new Map([...next, ...(await nextRecords(client, afterAborted, 'read_uncommitted'))]);
 }

@@ -12,7 +12,7 @@ import type { ClusterClient } from '../cluster-client.ts';
 import { abortedBatchTest, batchesOf, readLargeBatch } from '../records/fetched-batches.ts';
 import type { FetchedPartition } from '../records/partition-requests.ts';
 import { sendFetch } from '../records/partition-requests.ts';
-import type { LocatedPartition } from './log-offsets.ts';
+import type { ISOLATION_LEVELS, LocatedPartition } from './log-offsets.ts';
 import { partitionName } from './phrases.ts';
 
 /** The first request reads little, because the first batch usually has the answer. */
@@ -44,20 +44,28 @@ export interface NextRecord {
 
 type Scan = LogPosition & NextRecord;
 
+type Isolation = keyof typeof ISOLATION_LEVELS;
+
 /** Returns the next record of each position, by partition name. */
 export async function nextRecords(
   client: ClusterClient,
   positions: readonly LogPosition[],
+  isolation: Isolation = 'read_committed',
 ): Promise<Map<string, NextRecord>> {
   const scans = positions.map((position) => ({ ...position, isBlocked: false }));
   const readable = scans.filter(({ topic }) => !client.isDenied('READ', 'TOPIC', topic));
   await Promise.all(
-    [...groupedBy(readable, ({ leader }) => leader!)].map(([leader, led]) => scanAt(client, leader, led)),
+    [...groupedBy(readable, ({ leader }) => leader!)].map(([leader, led]) => scanAt(client, leader, led, isolation)),
   );
   return new Map(scans.map((scan) => [partitionName(scan), scan]));
 }
 
-async function scanAt(client: ClusterClient, leader: number, scans: readonly Scan[]): Promise<void> {
+async function scanAt(
+  client: ClusterClient,
+  leader: number,
+  scans: readonly Scan[],
+  isolation: Isolation,
+): Promise<void> {
   const unfinished = new Map(scans.map((scan) => [partitionName(scan), scan]));
   const budget = timeSlices(client.waits);
   let partitionMaxBytes = FIRST_PARTITION_BYTES;
@@ -67,7 +75,7 @@ async function scanAt(client: ClusterClient, leader: number, scans: readonly Sca
       offsets: ofTopic.map(({ partition, offset }) => [partition, offset] as const),
     }));
     const limits = { maxBytes: RESPONSE_BYTES_MAX, partitionMaxBytes };
-    const body = await sendFetch(client, leader, { topics, isolation: 'read_committed', ...limits });
+    const body = await sendFetch(client, leader, { topics, isolation, ...limits });
     let hasProgressed = false;
     for (const { topic, partitions } of body.responses) {
       for (const fetched of partitions) {

@@ -11,7 +11,7 @@ import { ResetOffsets } from './reset-offsets.ts';
 import { logOf, type RestoredLog, storedIn } from './restore-logs.ts';
 import { deleteEmptyShareGroups, restoreShareGroups } from './share-groups.ts';
 import { allFinished, assertDone, notReady } from './step-waits.ts';
-import { batchPositions, type StoredSnapshot, type StoredStartOffset } from './stored-snapshot.ts';
+import { batchPositions, type StoredSnapshot, type StoredStartOffset, subscriptionOf } from './stored-snapshot.ts';
 
 export interface RestoredTopic {
   readonly name: string;
@@ -99,6 +99,7 @@ async function resetGroups(
       topics.map(({ name, topicId, logs }) => [name, { topicId, startOffsets: logs.map((log) => log.startOffset) }]),
     ),
     offsets: new Map(snapshot.groups.map(({ groupId, offsets }) => [groupId, translated(offsets)])),
+    subscriptions: new Map(snapshot.groups.map((group) => [group.groupId, subscriptionOf(group)])),
     keptTopics: new Set(keptTopics),
   };
   const kept = await deleteEmptyShareGroups(node, reset.keptTopics);

@@ -40,6 +40,13 @@ export interface StoredPartition<Bytes = Buffer> {
 export interface StoredGroup {
   readonly groupId: string;
   readonly offsets: readonly StoredOffset[];
+  /** The topics of its present and former members. It is absent if they were unknown, and in older exports. */
+  readonly subscription?: readonly string[] | undefined;
+}
+
+/** An unknown subscription must not let a wait for lag pass, so the topics with offsets stand in for it. */
+export function subscriptionOf({ subscription, offsets }: StoredGroup): readonly string[] {
+  return subscription ?? [...new Set(offsets.map(({ topic }) => topic))];
 }
 
 export interface StoredOffset {

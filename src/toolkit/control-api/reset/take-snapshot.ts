@@ -68,11 +68,11 @@ async function readCluster(cluster: HeldCluster): Promise<StoredSnapshot> {
       })),
     }));
   const counts = new Map(topics.map(({ name, partitions }) => [name, partitions.length]));
-  const inTopics = <Offset extends TopicPartition>(all: readonly { groupId: string; offsets: readonly Offset[] }[]) =>
+  const inTopics = <Group extends { readonly offsets: readonly TopicPartition[] }>(all: readonly Group[]): Group[] =>
     all
-      .map(({ groupId, offsets }) => ({
-        groupId,
-        offsets: offsets.filter(({ topic, partition }) => partition < (counts.get(topic) ?? 0)),
+      .map((group) => ({
+        ...group,
+        offsets: group.offsets.filter(({ topic, partition }) => partition < (counts.get(topic) ?? 0)),
       }))
       .filter(({ offsets }) => offsets.length > 0);
   const groups = inTopics(contents.flatMap((content) => content.groups));
@@ -126,7 +126,10 @@ async function readGroups({ groups, nodeId, timeBudget }: TestkitNode): Promise<
         return { topic, partition, offset: Math.min(Number(committedOffset), Number.MAX_SAFE_INTEGER), metadata };
       }),
     );
-    stored.push({ groupId, offsets: offsets.filter(({ offset }) => offset >= 0) });
+    const read = groups.shards.read(groupId, (shard) => shard.topicsOf(groupId));
+    if (read.kind === 'failed') throw unavailable(read.error);
+    const known = read.value && { subscription: read.value.topics };
+    stored.push({ groupId, offsets: offsets.filter(({ offset }) => offset >= 0), ...known });
   }
   return stored;
 }

@@ -12,13 +12,21 @@ import {
 } from '../../../wire/schema/alter-share-group-offsets.ts';
 import { commitOffsets } from '../../client/admin/committed-offsets.ts';
 import type { GroupAddress } from '../../client/admin/group-type.ts';
+import { inBatches } from '../../client/batches.ts';
 import type { ClusterClient } from '../../client/cluster-client.ts';
 import { sendConfigChanges } from '../../client/configs/alter-configs.ts';
 import { assertSuccess, requestError } from '../../client/request-errors.ts';
 import { keepBoundaries, loadedBoundaries } from '../boundaries.ts';
 import { ClientGate } from '../faults/client-gate.ts';
 import { type ClusterLinks, callAll, type TestkitNode } from '../link/cluster-links.ts';
-import type { StoredConfigs, StoredPartition, StoredSnapshot, StoredStartOffset } from '../reset/stored-snapshot.ts';
+import {
+  type StoredConfigs,
+  type StoredGroup,
+  type StoredPartition,
+  type StoredSnapshot,
+  type StoredStartOffset,
+  subscriptionOf,
+} from '../reset/stored-snapshot.ts';
 import { inSession, type Session } from '../session.ts';
 import { copyLog } from './copy-log.ts';
 
@@ -61,23 +69,72 @@ export async function copySnapshot(cluster: ClusterLinks, from: StoredSnapshot):
       );
       await Promise.all(logs);
     };
-    return copyContent(session.client, from, { nodeId: cluster.home.nodeId, copyLogs });
+    const copySubscriptions: CopySteps['copySubscriptions'] = (coordinator, groups) =>
+      restoreSubscriptions(nodes.find(({ nodeId }) => nodeId === coordinator)!, groups);
+    return copyContent(session.client, from, { nodeId: cluster.home.nodeId, copyLogs, copySubscriptions });
   });
   for (const node of nodes) node.service(ClientGate).resume(HOLD_KEY);
 }
 
-/** `nodeId` is any running broker. `copyLogs` is called once the configs, which may affect the logs, are set. */
+export interface GroupSubscription {
+  readonly groupId: string;
+  readonly topics: readonly string[];
+}
+
+/** The steps for which the Kafka protocol has no request. */
+interface CopySteps {
+  /** Any running broker. */
+  readonly nodeId: number;
+  /** It is called once the configs, which may affect the logs, are set. */
+  copyLogs(): Promise<void>;
+  /** Runs `restoreSubscriptions` on that broker. It never overlaps with `copyLogs`, or with itself. */
+  copySubscriptions(coordinator: number, groups: readonly GroupSubscription[]): Promise<boolean>;
+}
+
 export async function copyContent(
   client: ClusterClient,
   from: StoredSnapshot,
-  { nodeId, copyLogs }: { readonly nodeId: number; readonly copyLogs: () => Promise<void> },
+  { nodeId, copyLogs, copySubscriptions }: CopySteps,
 ): Promise<void> {
   await copyConfigs(client, nodeId, from.configs);
+  await createSubscribedGroups(client, from.groups, copySubscriptions);
   await Promise.all([
     copyLogs(),
     copyGroups(client, from.groups, commitOffsets),
     copyGroups(client, from.shareGroups ?? [], setStartOffsets),
   ]);
+}
+
+/** This precedes the offsets, whose commit would create groups that never had members. */
+async function createSubscribedGroups(
+  client: ClusterClient,
+  stored: readonly StoredGroup[],
+  copySubscriptions: CopySteps['copySubscriptions'],
+): Promise<void> {
+  const groups = stored
+    .map((group) => ({ groupId: group.groupId, topics: subscriptionOf(group) }))
+    .filter(({ topics }) => topics.length > 0);
+  for (const batch of inBatches(groups, GROUPS_IN_FLIGHT_MAX)) {
+    await client.retrying(async () => {
+      const located = await Promise.all(
+        batch.map(async (group) => ({ ...group, coordinator: await client.coordinator('group', group.groupId) })),
+      );
+      for (const [nodeId, ofNode] of groupedBy(located, ({ coordinator }) => coordinator)) {
+        if (await copySubscriptions(nodeId, ofNode)) continue;
+        throw requestError('restore the subscriptions of the groups', 'COORDINATOR_NOT_AVAILABLE');
+      }
+    });
+  }
+}
+
+/** Returns false if the broker is not yet the coordinator of all the groups. The call can be repeated. */
+export async function restoreSubscriptions(node: TestkitNode, groups: readonly GroupSubscription[]): Promise<boolean> {
+  const outcomes = await Promise.all(
+    groups.map(({ groupId, topics }) =>
+      node.groups.shards.submit(groupId, { kind: 'restoreSubscription', groupId, topics }),
+    ),
+  );
+  return outcomes.every(({ kind }) => kind === 'done');
 }
 
 async function copyConfigs(client: ClusterClient, anyNodeId: number, stored: readonly StoredConfigs[]): Promise<void> {

@@ -14,6 +14,7 @@ import {
 
 const FORMAT = 'ottla-snapshot';
 const VERSION = 1;
+const INT16_MAX = 0x7fff;
 const INT32_MAX = 0x7fff_ffff;
 
 export function exportedSnapshot(stored: StoredSnapshot): ExportedSnapshot {
@@ -74,12 +75,15 @@ function contentValidator() {
     offset: integer(0),
     metadata: v.string(),
   });
+  const topicName = v.pipe(v.string(), v.maxBytes(INT16_MAX));
   const startOffset = v.strictObject({ topic: v.string(), partition: integer(0, INT32_MAX), offset: integer(-1) });
   return v.strictObject({
     topics: v.array(
       v.strictObject({ name: v.string(), replicationFactor: integer(1), configs, partitions: v.array(partition) }),
     ),
-    groups: v.array(v.strictObject({ groupId: v.string(), offsets: v.array(offset) })),
+    groups: v.array(
+      v.strictObject({ groupId: v.string(), offsets: v.array(offset), subscription: v.optional(v.array(topicName)) }),
+    ),
     shareGroups: v.optional(v.array(v.strictObject({ groupId: v.string(), offsets: v.array(startOffset) }))),
     configs: v.array(v.strictObject({ resourceType: integer(0, 127), resourceName: v.string(), configs })),
   });

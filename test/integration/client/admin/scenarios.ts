@@ -25,7 +25,7 @@ function embedded(name: string, version: number, value: object): Buffer {
   encodeInto(schemaOf(name), version, value, writer);
   return writer.toBuffer();
 }
-const subscription = (value: object) => embedded('ConsumerProtocolSubscription', 1, value);
+export const subscription = (value: object) => embedded('ConsumerProtocolSubscription', 1, value);
 const assignment = (topic: string, partitions: number[]) =>
   embedded('ConsumerProtocolAssignment', 1, { assignedPartitions: [{ topic, partitions }] });
 

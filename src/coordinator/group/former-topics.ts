@@ -1,0 +1,77 @@
+/**
+ * The topics that the members of each group have given up since the group last had none. Kafka has no record for this,
+ * so it is derived from the members' records, and is lost if the shard is loaded after compaction has removed those.
+ */
+import { type SnapshotRegistry, TimelineMap } from '../../base/timeline-map.ts';
+
+export interface GroupTopics {
+  /** The topics of the members, including those that have left. */
+  readonly topics: readonly string[];
+  /** The other topics from which a member has unsubscribed while it stayed in the group. */
+  readonly unsubscribed: readonly string[];
+}
+
+export class FormerTopics {
+  /** Here, `topics` has only those of the members that have left. */
+  readonly #byGroup: TimelineMap<string, GroupTopics>;
+
+  constructor(registry: SnapshotRegistry) {
+    this.#byGroup = new TimelineMap(registry);
+  }
+
+  get isEmpty(): boolean {
+    return this.#byGroup.size === 0;
+  }
+
+  /** Returns null if nothing is known. `current` has the topics of the present members. */
+  with(groupId: string, current: readonly string[]): GroupTopics | null {
+    const former = this.#byGroup.get(groupId);
+    if (former === undefined && current.length === 0) return null;
+    const topics = union(current, former?.topics ?? []);
+    return { topics, unsubscribed: without(former?.unsubscribed ?? [], topics) };
+  }
+
+  /**
+   * `after` is null if the member has left. Pass null for an empty subscription too, because a client may send that
+   * while it closes.
+   */
+  memberChanged(groupId: string, before: readonly string[], after: readonly string[] | null): void {
+    const givenUp = without(before, after ?? []);
+    if (givenUp.length === 0) return;
+    const { topics = [], unsubscribed = [] } = this.#byGroup.get(groupId) ?? {};
+    this.#byGroup.set(
+      groupId,
+      after === null
+        ? { topics: union(topics, givenUp), unsubscribed: without(unsubscribed, givenUp) }
+        : { topics: without(topics, givenUp), unsubscribed: union(unsubscribed, givenUp) },
+    );
+  }
+
+  /** An offset that is committed for an empty group shows that the group is meant to read the topic again. */
+  sought(groupId: string, topic: string): void {
+    const former = this.#byGroup.get(groupId);
+    if (former?.unsubscribed.includes(topic) !== true) return;
+    this.#byGroup.set(groupId, { ...former, unsubscribed: without(former.unsubscribed, [topic]) });
+  }
+
+  topicsDeleted(names: readonly string[]): void {
+    const deleted = new Set(names);
+    const isKept = (topic: string): boolean => !deleted.has(topic);
+    for (const [groupId, former] of this.#byGroup.entries()) {
+      if (!former.topics.every(isKept)) this.#byGroup.set(groupId, { ...former, topics: former.topics.filter(isKept) });
+    }
+  }
+
+  forget(groupId: string): void {
+    this.#byGroup.delete(groupId);
+  }
+}
+
+function union(first: readonly string[], second: readonly string[]): string[] {
+  return [...new Set([...first, ...second])];
+}
+
+function without(topics: readonly string[], others: readonly string[]): string[] {
+  const excluded = new Set(others);
+  return topics.filter((topic) => !excluded.has(topic));
+}
