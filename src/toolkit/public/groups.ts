@@ -95,11 +95,11 @@ export interface SeekOptions {
 
 export type WaitCondition = (
   | {
-      /** The group must exist. Without `members` or `lag`, it must be stable with any number of members. */
+      /** The group must exist, unless it was deleted and `members` is 0. Without `members` or `lag`, it must be stable with any number of members. */
       readonly group: string;
       /** The group is stable with exactly this many members, and every member has its assignment. */
       readonly members?: number;
-      /** The total lag is at most this. */
+      /** The total lag is at most this. It covers the topics of every member since the group last had none. */
       readonly lag?: number;
     }
   | {

@@ -133,7 +133,8 @@ describe.each(['classic', 'consumer', 'share'] as const)('a wait for the lag of 
     // A member of a KIP-848 group holds the topic's partitions until a heartbeat revokes them.
     await until(async () => {
       await staying.subscribe(['orders']);
-      return type !== 'consumer' || (await kafka.group(groupId)).partitions.at(-1)!.memberId === null;
+      const { assignment } = (await kafka.group(groupId)).members[0]!;
+      return type !== 'consumer' || assignment.every(({ topic }) => topic === 'orders');
     });
     await expectCaughtUp(kafka);
     await staying.subscribe(['orders', 'refunds']);
