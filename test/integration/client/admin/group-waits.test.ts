@@ -53,9 +53,9 @@ function membersOf(kafka: Kafka, type: 'classic' | 'consumer' | 'share'): (topic
   type State = typeof live extends Set<infer Each> ? Each : never;
   const heartbeat = async (member: State, fields: Body = {}): Promise<void> => {
     const { client, memberId, memberEpoch, topics: subscribedTopicNames } = member;
-    const joining = type === 'consumer' && memberEpoch === 0 && { topicPartitions: [], rebalanceTimeoutMs: 300_000 };
+    const owning = type === 'consumer' && { topicPartitions: [], rebalanceTimeoutMs: 300_000 };
     const api = type === 'share' ? 'ShareGroupHeartbeat' : 'ConsumerGroupHeartbeat';
-    const body = { groupId, memberId, memberEpoch, subscribedTopicNames, ...joining, ...fields };
+    const body = { groupId, memberId, memberEpoch, subscribedTopicNames, ...owning, ...fields };
     const response = await until(
       () => client.send(api, 1, body),
       (each) => errorOf(each) === 'NONE',
