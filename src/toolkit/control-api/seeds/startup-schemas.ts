@@ -4,6 +4,7 @@ import { blame } from '../../../base/blame.ts';
 import type { Logger } from '../../../base/logger.ts';
 import { quoted } from '../../../base/phrases.ts';
 import { operand, ottlaClient, PLAIN_SHELL, render, wording } from '../../../base/suggestion.ts';
+import { topicWithOffsets } from '../../client/admin/topics.ts';
 import type { ClientSession } from '../../client/client-session.ts';
 import { REGISTRY_ERRORS } from '../../client/schemas/error-codes.ts';
 import { encodeWithSchemas, PROGRAM_WRITER } from '../../client/schemas/record-encoder.ts';
@@ -17,7 +18,6 @@ import type { RegisteredSchema } from '../../public/schemas.ts';
 import { startupEntries } from '../reset/startup-entries.ts';
 import { FolderReport } from './folder-report.ts';
 import { ExportedNames, loadExport, type SchemaExport } from './load-export.ts';
-import { readyTopic } from './load-seeds.ts';
 import { linkSchemas, type StartupSchema } from './schema-links.ts';
 import { hasSchema, recordName, type Seed } from './seed.ts';
 
@@ -171,7 +171,7 @@ async function encoded(
 }
 
 async function wasWritten(session: ClientSession, topic: string): Promise<boolean> {
-  return (await readyTopic(session, topic)).partitions.some(({ endOffset }) => endOffset !== 0);
+  return (await topicWithOffsets(session, topic)).partitions.some(({ endOffset }) => endOffset !== 0);
 }
 
 function rejectWith(key: string, source: string, adviceOnReference = ''): (cause: unknown) => never {
