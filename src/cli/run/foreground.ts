@@ -7,8 +7,9 @@ import { once } from 'node:events';
 import { closeSync, openSync } from 'node:fs';
 import { systemClock, systemTimer } from '../../base/system.ts';
 import { STOP_SIGNALS } from '../stop-signals.ts';
-import { IS_WINDOWS, ProcessTree } from './process-tree.ts';
+import { type Child, IS_WINDOWS, ProcessTree, type Start } from './process-tree.ts';
 import { exitCodeOfSignal } from './signal-exit.ts';
+import { WatchedChild } from './watched-child.ts';
 
 /** How long processes may take to shut down before they are killed. */
 const GRACE_MS = 10_000;
@@ -20,7 +21,9 @@ const POLL_MS = 50;
 export async function runInForeground(words: readonly string[], env: NodeJS.ProcessEnv): Promise<number> {
   const sharesGroup = IS_WINDOWS || hasTerminal();
   const reachedGroup = sharesGroup && !IS_WINDOWS ? watchGroup() : async () => IS_WINDOWS;
-  const tree = new ProcessTree(words, { env, stdio: 'inherit', detached: !sharesGroup });
+  const start: Start<Child> | undefined =
+    process.platform === 'linux' ? (...args) => new WatchedChild(...args) : undefined;
+  const tree = new ProcessTree(words, { env, stdio: 'inherit', detached: !sharesGroup }, start);
   const killLater = () => systemTimer.schedule(GRACE_MS, () => tree.signal('SIGKILL'));
   const receivedMs = new Map<NodeJS.Signals, number>();
   const receivedByAll = new Set<NodeJS.Signals>();

@@ -1,5 +1,6 @@
 /** A user's command together with the processes that it starts. */
 import { type ChildProcess, type SpawnOptions, spawn, spawnSync } from 'node:child_process';
+import type { EventEmitter } from 'node:events';
 import { readdirSync, readFileSync } from 'node:fs';
 import spawnCommand from 'cross-spawn';
 import { systemRandom } from '../../base/system.ts';
@@ -19,15 +20,26 @@ interface ProcessEntry {
 const WATCHDOG_SCRIPT = 'read line; kill -s TERM -- "$0" && sleep 2 && kill -s KILL -- "$0"';
 const SIGINT_BIT = 2;
 
-export class ProcessTree {
-  readonly child: ChildProcess;
+export interface Child extends EventEmitter {
+  readonly pid?: number | undefined;
+  kill(signal: NodeJS.Signals): boolean;
+}
+
+export type Start<Started extends Child> = (program: string, args: string[], options: SpawnOptions) => Started;
+
+export class ProcessTree<Started extends Child = ChildProcess> {
+  readonly child: Started;
   /** It identifies orphans in a process group that also has unrelated processes. */
   readonly #id = systemRandom.bytes(12).toString('hex');
   readonly #watchdog: ChildProcess | undefined;
   #known = new Set<number>();
 
-  constructor([program, ...args]: readonly string[], options: SpawnOptions) {
-    this.child = spawnCommand(program!, args, { ...options, env: { ...options.env, OTTLA_RUN_ID: this.#id } });
+  constructor(
+    [program, ...args]: readonly string[],
+    options: SpawnOptions,
+    start = spawnCommand as Start<Child> as Start<Started>,
+  ) {
+    this.child = start(program!, args, { ...options, env: { ...options.env, OTTLA_RUN_ID: this.#id } });
     const { pid } = this.child;
     if (pid === undefined || IS_WINDOWS) return;
     this.#known.add(pid);
