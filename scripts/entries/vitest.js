@@ -1,19 +1,24 @@
 // `ottla/vitest`. Like Vitest itself, it can only be imported. The build copies this folder next to the bundle.
-import { test as base } from 'vitest';
+import * as vitest from 'vitest';
 import bundle from './load.cjs';
 
-const pooled = base.extend({ ottlaPool: bundle.vitestFixtures().ottlaPool });
+// Vitest 4.1 has moved this function, and warns about the old module.
+const OLD_MODULE = 'vitest/suite';
+const { getCurrentSuite } = vitest.TestRunner ?? (await import(/* @vite-ignore */ OLD_MODULE));
+
+const pooled = vitest.test.extend({ ottlaPool: bundle.vitestFixtures().ottlaPool });
 
 /** @param {import('../src/local/fixtures/fixture-options.js').FixtureOptions} [options] */
 export function kafkaTest(options) {
-  const { kafka, sharedKafka } = bundle.vitestFixtures(options);
+  const { kafka, sharedKafka, ottlaReset, notingDemand } = bundle.vitestFixtures(options);
+  const extend = (fixtures) => notingDemand(pooled.extend({ ...fixtures, ottlaReset }), getCurrentSuite);
   try {
-    return pooled.extend({ sharedKafka, kafka });
+    return extend({ sharedKafka, kafka });
   } catch (cause) {
     // Vitest refuses a file's fixture inside `describe`, which matters only to the tests that use it.
     const message = 'sharedKafka needs a kafkaTest() at the top level of the file.';
     // biome-ignore lint/correctness/noEmptyPattern: Vitest requires the pattern.
-    return pooled.extend({ kafka, sharedKafka: ({}) => Promise.reject(new Error(message, { cause })) });
+    return extend({ kafka, sharedKafka: ({}) => Promise.reject(new Error(message, { cause })) });
   }
 }
 

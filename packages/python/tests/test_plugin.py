@@ -74,6 +74,52 @@ def test_tests_share_a_broker_that_is_reset(pytester, run):
     result.assert_outcomes(passed=8)
 
 
+def test_the_reset_precedes_the_other_fixtures(run):
+    result = run("""
+        import pytest
+
+        @pytest.fixture(autouse=True)
+        def arranged(ottla_session):
+            ottla_session.produce("orders", [{"value": "arranged"}])
+
+        @pytest.mark.parametrize("attempt", [1, 2])
+        def test_keeps_the_record(ottla, attempt):
+            assert len(ottla.records("orders")) == 1
+
+        def test_gets_no_reset(ottla_session):
+            assert len(ottla_session.records("orders")) == 2
+    """)
+    result.assert_outcomes(passed=3)
+
+
+def test_a_marker_cannot_separate_a_test_from_its_application(run):
+    result = run("""
+        import pytest
+
+        @pytest.fixture(scope="session")
+        def ottla_options():
+            return {"topics": ["orders"]}
+
+        @pytest.fixture(scope="session", autouse=True)
+        def application(ottla_session):
+            pass
+
+        @pytest.mark.ottla(topics=[{"name": "orders", "records": [{"value": "a"}]}])
+        def test_seeds_a_topic(ottla, ottla_session):
+            pass
+
+        @pytest.mark.ottla(config={"num.partitions": 2})
+        def test_changes_a_setting(ottla):
+            pass
+
+        @pytest.mark.ottla(topics=["orders", "refunds"], delete_topics=False)
+        def test_adds_a_topic(ottla):
+            pass
+    """)
+    result.assert_outcomes(passed=1, errors=2)
+    result.stdout.fnmatch_lines(["*second broker*changes topics of*", "*second broker*changes config of*"])
+
+
 def test_a_cluster_is_repaired_for_the_next_test(run):
     result = run("""
         import pytest

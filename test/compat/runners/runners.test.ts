@@ -56,7 +56,7 @@ describe('the fixtures in the packed package', { timeout: TIMEOUT_MS }, () => {
     ['vitest', '--pool=forks', 15],
     ['vitest', '--pool=threads --no-isolate', 15],
     ['vitest', '--pool=vmThreads', 15],
-    ['jest', '--detectOpenHandles --injectGlobals=false', 11],
+    ['jest', '--detectOpenHandles --injectGlobals=false', 12],
   ])('%s %s resets, recovers, reports and cleans up', async (runner, flags, passed) => {
     const file = join(pathOf(runner), 'results.json');
     rmSync(file, { force: true });

@@ -55,13 +55,23 @@ def ottla_session(_ottla_pool: BrokerPool, ottla_options: Mapping[str, Any], pyt
     return broker
 
 
+@pytest.fixture(autouse=True)
+def _ottla_first(request: pytest.FixtureRequest) -> None:
+    """Resets the broker before the test's other fixtures, which may arrange records through the application."""
+    if "ottla" in request.fixturenames:
+        request.getfixturevalue("ottla")
+
+
 @pytest.fixture
 def ottla(
     request: pytest.FixtureRequest, _ottla_pool: BrokerPool, ottla_options: Mapping[str, Any]
 ) -> Iterator[Broker]:
     """A Kafka broker that has been reset for this test. `@pytest.mark.ottla(...)` sets its options."""
-    options, own_topics = _options_of(request.node, _checked(ottla_options, "The ottla_options fixture"))
+    session = _checked(ottla_options, "The ottla_options fixture")
+    options, own_topics = _options_of(request.node, session)
     broker = _ottla_pool.get(_start_options(options))
+    if "ottla_session" in request.fixturenames and request.getfixturevalue("ottla_session") is not broker:
+        _refuse_second_broker(request, _start_options(options), session)
     broker.timeout = _timeout(request.config)
     request.node.stash[_BROKER] = broker
     with _ottla_pool.prepared(broker, own_topics, **{name: options[name] for name in _RESET_DEFAULTS}):
@@ -126,6 +136,28 @@ def _options_of(item: pytest.Item, session: dict[str, Any]) -> tuple[dict[str, A
         options["topics"] += [topic for topic in topics.values() if len(topic) > 1 and topic not in options["topics"]]
     at_startup = {topic["name"] for topic in options["topics"]}
     return options, [topic for name, topic in topics.items() if name not in at_startup]
+
+
+def _refuse_second_broker(
+    request: pytest.FixtureRequest, options: Mapping[str, Any], session: Mapping[str, Any]
+) -> None:
+    """Fails a test whose application uses `ottla_session`, because it would inspect a broker that nothing writes to."""
+    changed = [name for name, value in options.items() if value != session.get(name)]
+    function = getattr(request.node, "function", None)
+    names_both = function is not None and "ottla_session" in inspect.signature(function).parameters
+    if names_both and changed != ["topics"]:
+        return
+    cause = (
+        f"its ottla marker changes {' and '.join(changed)} of ottla_options. Move that to ottla_options, or write the "
+        "records with ottla.produce()"
+        if changed
+        else "ottla_session was overridden or its broker was stopped. Use only one of the two fixtures"
+    )
+    pytest.fail(
+        f"This test uses ottla_session, but ottla would be a second broker, because {cause}. "
+        "A test that needs two brokers names both fixtures as its parameters, and sets another option than topics.",
+        pytrace=False,
+    )
 
 
 def _checked(options: object, source: str) -> dict[str, Any]:

@@ -1,0 +1,48 @@
+// The Vitest fixture resets the broker before a test's first hook, and only for the tests that use it.
+
+import type { Broker } from 'ottla';
+import { kafkaTest } from 'ottla/vitest';
+import { beforeEach, describe, expect } from 'vitest';
+
+const test = kafkaTest({ topics: ['orders'] });
+let application: Broker;
+
+const orders = async (): Promise<unknown[]> => (await application.records('orders')).map((order) => order.text());
+
+test.beforeAll(({ sharedKafka }) => {
+  application = sharedKafka;
+});
+beforeEach(() => application.produce('orders', [{ value: 'arranged' }]));
+
+test('a test keeps what its hook arranged', async ({ kafka }) => {
+  expect([kafka, await orders()]).toEqual([application, ['arranged']]);
+});
+
+test('a test that uses only sharedKafka gets no reset', async ({ sharedKafka: kafka }) => {
+  expect(await kafka.records('orders')).toHaveLength(2);
+});
+
+test.skipIf(false).sequential.for([1, 2])('case %i keeps it too', async (_, { kafka: _kafka }) => {
+  expect(await orders()).toEqual(['arranged']);
+});
+
+let attempts = 0;
+test('each attempt is reset first', { retry: 1 }, async ({ kafka: _kafka }) => {
+  expect([await orders(), ++attempts]).toEqual([['arranged'], 2]);
+});
+
+const extended = test
+  .extend<{ address: string }>({ address: ({ kafka }, use) => use(kafka.bootstrapServers) })
+  .extend('port', ({ address }) => address.split(':')[1]);
+
+extended('a test that depends on kafka through its fixtures keeps it', async ({ port: _port }) => {
+  expect(await orders()).toEqual(['arranged']);
+});
+
+describe('a later hook that names kafka', () => {
+  test.beforeEach(({ kafka }) => kafka.produce('orders', [{ value: 'later' }]));
+
+  test('does not undo the earlier one', async () => {
+    expect(await orders()).toEqual(['arranged', 'later']);
+  });
+});
