@@ -9,7 +9,6 @@ import (
 	"net/http"
 	"slices"
 	"strings"
-	"sync"
 	"time"
 )
 
@@ -21,10 +20,6 @@ type Broker struct {
 	tls         *tls.Config
 	client      *http.Client
 	waitTimeout time.Duration
-
-	mutex sync.Mutex
-	// users holds the names of the test and the subtests that are using a shared broker, outermost first.
-	users []string
 }
 
 type readyLine struct {

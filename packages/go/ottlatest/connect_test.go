@@ -1,10 +1,12 @@
 package ottlatest
 
 import (
+	"bufio"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"testing"
+	"time"
 )
 
 func secureProject(t *testing.T) string {
@@ -49,4 +51,28 @@ func TestConnectInsideRun(t *testing.T) {
 	if output, err := command.CombinedOutput(); err != nil {
 		t.Fatalf("%v: %s", err, output)
 	}
+}
+
+func TestUseWaitsForAnotherProcess(t *testing.T) {
+	if isChild() {
+		broker := must(Connect(ctx, ConnectOptions{}))
+		must(os.Stdout.WriteString("connected\n"))
+		broker.Use(t)
+		return
+	}
+	broker := Start(t, Topic("orders", 1)).Broker()
+	t.Setenv("OTTLA_BOOTSTRAP", broker.BootstrapServers())
+	child := asChild(t)
+	output := must(child.StdoutPipe())
+	t.Run("holder", func(t *testing.T) {
+		kafka := must(Connect(ctx, ConnectOptions{})).Use(t)
+		t.Run("another connection", func(t *testing.T) { must(Connect(ctx, ConnectOptions{})).Use(t) })
+		kafka.Produce("orders", NewRecord{Value: "kept"})
+		equal(t, child.Start(), nil)
+		equal(t, must(bufio.NewReader(output).ReadString('\n')), "connected\n")
+		time.Sleep(time.Second)
+		equal(t, len(kafka.Records("orders")), 1)
+	})
+	equal(t, child.Wait(), nil)
+	equal(t, len(broker.For(t).Records("orders")), 0)
 }

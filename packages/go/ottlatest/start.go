@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -41,7 +40,8 @@ func Start(t testing.TB, options ...Option) *Kafka {
 // the data. If the test fails, the broker's events and findings are logged.
 //
 // A reset would delete the records of any other running test, so Use fails if one has the broker. Parallel tests should call
-// [Start], or use topics of their own through [Broker.For].
+// [Start], or use topics of their own through [Broker.For]. After [Connect], Use waits for the test of another process on this
+// machine, such as that of another package.
 func (b *Broker) Use(t testing.TB) *Kafka {
 	t.Helper()
 	return b.UseWith(t, ResetOptions{})
@@ -50,10 +50,7 @@ func (b *Broker) Use(t testing.TB) *Kafka {
 // UseWith is like [Broker.Use], with options for the reset.
 func (b *Broker) UseWith(t testing.TB, options ResetOptions) *Kafka {
 	t.Helper()
-	if other, ok := b.acquire(t.Name()); !ok {
-		t.Fatalf("The broker is in use by %s, whose records a reset would delete. In parallel tests, call ottlatest.Start, or Broker.For with separate topics.", other)
-	}
-	t.Cleanup(func() { b.release(t.Name()) })
+	b.reserve(t)
 	kafka := b.bind(t, "")
 	// After Connect, the brokers may not form a local cluster, and then no test can have disrupted them.
 	var refusal *Error
@@ -91,25 +88,6 @@ func (b *Broker) bind(t testing.TB, after string) *Kafka {
 		b.reportFailure(t, after)
 	})
 	return &Kafka{t, b}
-}
-
-// acquire lets a test take the broker over from itself or from a parent, which waits for its subtests.
-func (b *Broker) acquire(test string) (other string, ok bool) {
-	b.mutex.Lock()
-	defer b.mutex.Unlock()
-	for _, user := range b.users {
-		if !strings.HasPrefix(test+"/", user+"/") {
-			return user, false
-		}
-	}
-	b.users = append(b.users, test)
-	return "", true
-}
-
-func (b *Broker) release(test string) {
-	b.mutex.Lock()
-	defer b.mutex.Unlock()
-	b.users = slices.DeleteFunc(b.users, func(user string) bool { return user == test })
 }
 
 func (b *Broker) reportFailure(t testing.TB, after string) {
