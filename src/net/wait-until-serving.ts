@@ -1,5 +1,7 @@
 // Polls a broker until it is serving. This implements `ottla wait`.
+
 import { connect, isIP, type Socket } from 'node:net';
+import { LOOKUP_CLIENT_ID } from '../base/client-traits.ts';
 import type { Clock, Timer } from '../base/clock.ts';
 import { sleep } from '../base/sleep.ts';
 import { errorName } from '../wire/errors.ts';
@@ -93,7 +95,7 @@ function requestApiVersions({ host, port, timer }: WaitOptions, isTls: boolean):
 }
 
 function apiVersionsFrame(): Buffer {
-  const header = { apiVersion: API_VERSIONS_VERSION, correlationId: 1, clientId: 'ottla-wait' };
+  const header = { apiVersion: API_VERSIONS_VERSION, correlationId: 1, clientId: LOOKUP_CLIENT_ID };
   return Buffer.concat(frameRequest(apiVersionsRequest, header, {}));
 }
 

@@ -258,7 +258,12 @@ func (b *Broker) Faults(ctx context.Context) ([]FaultStatus, error) {
 	return fetch[[]FaultStatus](ctx, b, get("faults"))
 }
 
-// VerifyFaults fails if an installed fault was never hit, and names the request that came closest.
+// ClearFaults removes every fault, and exempts it from VerifyFaults.
+func (b *Broker) ClearFaults(ctx context.Context) error {
+	return b.run(ctx, remove("faults"))
+}
+
+// VerifyFaults fails if a fault was never hit, and names the request that came closest.
 func (b *Broker) VerifyFaults(ctx context.Context) error {
 	return b.run(ctx, post("faults", "verify"))
 }

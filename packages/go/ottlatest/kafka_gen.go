@@ -227,7 +227,13 @@ func (k *Kafka) Faults() []FaultStatus {
 	return result
 }
 
-// VerifyFaults fails the test if an installed fault was never hit.
+// ClearFaults removes every fault, and exempts it from VerifyFaults.
+func (k *Kafka) ClearFaults() {
+	k.t.Helper()
+	k.check(k.broker.ClearFaults(context.Background()))
+}
+
+// VerifyFaults fails the test if a fault was never hit.
 func (k *Kafka) VerifyFaults() {
 	k.t.Helper()
 	k.check(k.broker.VerifyFaults(context.Background()))

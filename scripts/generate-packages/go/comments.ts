@@ -184,7 +184,8 @@ export const COMMENTS: Record<string, string> = {
   'Broker.Quotas': 'lists the client quotas.',
   'Broker.FaultChoices': 'returns the API and error names that a rule accepts.',
   'Broker.Faults': 'lists the installed faults with their hits.',
-  'Broker.VerifyFaults': 'fails if an installed fault was never hit, and names the request that came closest.',
+  'Broker.ClearFaults': 'removes every fault, and exempts it from VerifyFaults.',
+  'Broker.VerifyFaults': 'fails if a fault was never hit, and names the request that came closest.',
   'Broker.FaultStatus': 'describes a fault, also after it has been removed.',
   'Broker.RemoveFault': 'removes a fault, and lets its held and delayed requests continue.',
   'Broker.WaitForFault': 'waits for the first hit. With a timeout of 0, the [WaitTimeout] option applies.',
@@ -208,5 +209,6 @@ export const COMMENTS: Record<string, string> = {
   'Broker.Events': 'returns the recent events that match. To follow new events, call it in a loop with After and Wait.',
   'Kafka.VerifyDelivery':
     "compares an application's output with its input, and fails the test if it breaks the guarantee.",
-  'Kafka.VerifyFaults': 'fails the test if an installed fault was never hit.',
+  'Kafka.ClearFaults': 'removes every fault, and exempts it from VerifyFaults.',
+  'Kafka.VerifyFaults': 'fails the test if a fault was never hit.',
 };

@@ -50,7 +50,7 @@ export const METHODS: Record<string, Record<string, Method>> = {
     faults: of('listFaults', 'Lists the installed faults.'),
     verifyFaults: of(
       'verifyFaults',
-      'Fails if an installed fault was never hit, and names the request that came closest to matching it.',
+      'Fails if a fault was never hit, and names the request that came closest to matching it.',
     ),
     faultChoices: of('faultChoices', 'Returns the API and error names that a fault accepts.'),
   },

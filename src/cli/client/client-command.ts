@@ -1,6 +1,7 @@
 /** What the definitions of all client commands share: the connection flags, subcommands and examples. */
 
 import type { Command } from 'commander';
+import { LOOKUP_CLIENT_ID } from '../../base/client-traits.ts';
 import { type Examples, examplesText } from '../help-text.ts';
 import { type ConnectionArguments, DEFAULT_ADDRESS } from './client-properties.ts';
 import { type ConnectionFlags, connectionOf } from './connection-flags.ts';
@@ -73,6 +74,16 @@ function isDestructive({ words, args, flags }: TypedCommand): boolean {
   return DESTRUCTIVE_COMMANDS.has(words.join(' '));
 }
 
+const RECORD_COMMANDS = ['produce', 'consume', 'copy'];
+const ADMIN_COMMANDS = ['topics', 'groups', 'configs', 'acls', 'users', 'quotas', 'transactions'];
+const READING_ACTIONS = ['list', 'describe', 'show', 'check'];
+
+/** Whether the command's Kafka requests only gather information, and so must not use up a fault of the application. */
+function isLookup({ words: [name = '', action = ''], flags }: TypedCommand): boolean {
+  if (flags.dryRun === true) return true;
+  return ADMIN_COMMANDS.includes(name) ? READING_ACTIONS.includes(action) : !RECORD_COMMANDS.includes(name);
+}
+
 export function clientCommandOf(typed: TypedCommand, run: ClientCommand['run']): ClientCommand {
   const { words, flags } = typed;
   const [name] = words;
@@ -86,7 +97,7 @@ export function clientCommandOf(typed: TypedCommand, run: ClientCommand['run']):
     isDryRun: flags.dryRun === true,
     usesBroker: name !== 'completion' && !(name === 'schemas' && flags.registry !== undefined),
     registryUrl: flags.registry ?? null,
-    clientId: `ottla-${name}`,
+    clientId: isLookup(typed) ? LOOKUP_CLIENT_ID : `ottla-${name}`,
     json: flags.json ?? false,
     run,
   };

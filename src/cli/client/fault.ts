@@ -27,7 +27,7 @@ export function defineFault(fault: Command, select: Select): void {
   fault
     .command('remove [id]')
     .description('remove a fault, and let its held requests continue')
-    .option('--all', 'remove every fault')
+    .option('--all', 'remove every fault, and exempt them from "verify"')
     .action((id: string | undefined, { all = false }) => {
       if (all === (id !== undefined)) fault.error('error: give either the ID of a fault or --all.');
       select((context) => remove(context, id));
@@ -115,6 +115,6 @@ async function list({ http, output }: Context): Promise<void> {
 
 async function remove({ http, output }: Context, only: string | undefined): Promise<void> {
   const ids = only === undefined ? (await http('listFaults', {})).map(({ id }) => id) : [only];
-  for (const id of ids) await http('removeFault', { id });
+  await (only === undefined ? http('clearFaults', {}) : http('removeFault', { id: only }));
   await output.done({ removed: ids }, `Removed ${counted(ids.length, 'fault')}.`);
 }

@@ -1,6 +1,6 @@
 /** `kafka-broker-api-versions`, the most common health check. */
 
-import { OWN_SOFTWARE_NAME } from '../../base/client-traits.ts';
+import { LOOKUP_CLIENT_ID, OWN_SOFTWARE_NAME } from '../../base/client-traits.ts';
 import { version } from '../../base/version.ts';
 import { releaseTable } from '../../releases/emulation/tables/release-table.ts';
 import type { ClusterClient } from '../../toolkit/client/cluster-client.ts';
@@ -24,7 +24,7 @@ export const kafkaBrokerApiVersions: Tool = {
   options: CONNECTION_OPTIONS,
   async run({ options, output, connect }) {
     options.required('bootstrap-server');
-    const { client } = await connect({ waitMs: WAIT_MS });
+    const { client } = await connect({ clientId: LOOKUP_CLIENT_ID, waitMs: WAIT_MS });
     for (const { lines } of await brokerApiVersions(client, 0)) await output.lines(lines);
     // As in Kafka, a broker's failure leaves the exit code 0. A container often cannot reach the address that it advertises.
     return 0;

@@ -1,4 +1,5 @@
 /** `kafka-cluster cluster-id` and `api-versions` (KIP-1220), which many health checks run. */
+import { LOOKUP_CLIENT_ID } from '../../base/client-traits.ts';
 import { TestkitError } from '../../toolkit/public/errors.ts';
 import { brokerApiVersions } from './broker-api-versions.ts';
 import type { Tool, ToolContext } from './tool.ts';
@@ -29,7 +30,7 @@ export const kafkaCluster: Tool = {
 };
 
 async function printClusterId({ output, connect }: ToolContext): Promise<void> {
-  const { client } = await connect();
+  const { client } = await connect({ clientId: LOOKUP_CLIENT_ID });
   const { clusterId } = await client.retrying(() => client.metadata([]));
   await output.lines([`Cluster ID: ${clusterId}`]);
 }
@@ -40,7 +41,7 @@ async function printApiVersions({ options, output, connect }: ToolContext): Prom
   }
   options.required('bootstrap-server');
   options.assertBeforeCommand([]);
-  const { client, timeoutMs } = await connect();
+  const { client, timeoutMs } = await connect({ clientId: LOOKUP_CLIENT_ID });
   const reports = (await brokerApiVersions(client, timeoutMs)).sort((a, b) => a.nodeId - b.nodeId);
   // Kafka's tool lists the brokers through an advertised address, so it fails if it can reach none.
   if (!reports.some(({ hasResponded }) => hasResponded)) {

@@ -1,5 +1,6 @@
 /** `cub` of Confluent's images and its successor `ub`, with which init containers and health checks wait for a service. */
 
+import { LOOKUP_CLIENT_ID } from '../../base/client-traits.ts';
 import { errorMessage } from '../../base/error-text.ts';
 import { sleep } from '../../base/sleep.ts';
 import { systemClock, systemTimer } from '../../base/system.ts';
@@ -83,7 +84,10 @@ async function kafkaReady(
   const address = options.get('zookeeper_connect');
   const alternative = `Give the broker's address instead:\n  cub kafka-ready -b localhost:9092 ${words.join(' ')}`;
   const zooKeeper = address === undefined ? undefined : { connect: address, alternative, waitMs: timeoutMs };
-  await waitForBrokers((await connect({ waitMs: 0, zooKeeper })).client, { count, timeoutMs });
+  await waitForBrokers((await connect({ clientId: LOOKUP_CLIENT_ID, waitMs: 0, zooKeeper })).client, {
+    count,
+    timeoutMs,
+  });
 }
 
 async function zooKeeperReady([connect]: readonly string[], timeoutMs: number): Promise<void> {

@@ -1,4 +1,5 @@
 /** `kafka-get-offsets`, which prints an offset of each chosen partition. */
+import { LOOKUP_CLIENT_ID } from '../../base/client-traits.ts';
 import { type LocatedPartition, offsetsAt, partitionsOf } from '../../toolkit/client/admin/log-offsets.ts';
 import { partitionName } from '../../toolkit/client/admin/phrases.ts';
 import type { Tool } from './tool.ts';
@@ -33,7 +34,7 @@ export const kafkaGetOffsets: Tool = {
       : parseInteger(time, `Unless it is one of ${TIMES.join(', ')}, --time`, 64);
     if (!Number.isSafeInteger(timestamp)) throw new ToolError('--time is out of range. Give it in milliseconds.');
     for (const name of ['offsets', 'max-wait-ms']) if (options.has(name)) output.warn(`--${name} has no effect.`);
-    const { client } = await connect({ clientId: 'GetOffsetShell' });
+    const { client } = await connect({ clientId: LOOKUP_CLIENT_ID });
     const lines = await client.retrying(async () => {
       const chosen = (await client.metadata(null)).topics
         .filter(({ isInternal }) => !(isInternal && options.has('exclude-internal-topics')))

@@ -1,4 +1,5 @@
 /** `kafka-metadata-quorum describe`, with which scripts wait for an active controller. */
+import { LOOKUP_CLIENT_ID } from '../../base/client-traits.ts';
 import { CLUSTER_METADATA_TOPIC } from '../../base/topic-name.ts';
 import { ZERO_UUID } from '../../base/uuid.ts';
 import { formatEndpoint } from '../../config/listeners.ts';
@@ -42,7 +43,7 @@ export const kafkaMetadataQuorum: Tool = {
     const view = options.oneOf(['status', 'replication']);
     options.refuseWith('human-readable', ['status']);
 
-    const connection = await connect();
+    const connection = await connect({ clientId: LOOKUP_CLIENT_ID });
     const { client, session, timeoutMs } = connection;
     const quorum = await client.retrying(() => readQuorum(connection), timeoutMs);
     if (view === 'status') {

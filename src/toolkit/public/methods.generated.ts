@@ -199,9 +199,14 @@ export abstract class PlainMethods {
     return this.#call('listFaults', {});
   }
 
-  /** Rejects if an installed fault was never hit, and names the request that came closest to matching it. */
+  /** Rejects if a fault was never hit, even a removed one, and names the request that came closest to matching it. */
   async verifyFaults(): Promise<void> {
     await this.#call('verifyFaults', {});
+  }
+
+  /** Removes every fault, and exempts it from `verifyFaults`. */
+  async clearFaults(): Promise<void> {
+    await this.#call('clearFaults', {});
   }
 
   /** Describe the current or the last run of chaos. */

@@ -452,12 +452,20 @@ export const DEFINITIONS = {
     command: 'fault add',
     status: 201,
   }),
-  /** Rejects if an installed fault was never hit, and names the request that came closest to matching it. */
+  /** Rejects if a fault was never hit, even a removed one, and names the request that came closest to matching it. */
   verifyFaults: define('POST /faults/verify')<NoInput, null>({
     summary: 'Check that every fault was hit',
     signature: 'verifyFaults()',
     needs: ['ALTER CLUSTER'],
     command: 'fault verify',
+    status: 204,
+  }),
+  /** Removes every fault, and exempts it from `verifyFaults`. */
+  clearFaults: define('DELETE /faults')<NoInput, null>({
+    signature: 'clearFaults()',
+    summary: 'Remove every fault, and exempt it from verification',
+    needs: ['ALTER CLUSTER'],
+    command: 'fault remove',
     status: 204,
   }),
   describeFault: define('GET /faults/{id}')<{ id: string }, FaultStatus>({

@@ -59,6 +59,7 @@ ROUTES = {
     "faultChoices": ("GET", "/fault-choices"),
     "listFaults": ("GET", "/faults"),
     "addFault": ("POST", "/faults"),
+    "clearFaults": ("DELETE", "/faults"),
     "verifyFaults": ("POST", "/faults/verify"),
     "describeFault": ("GET", "/faults/{id}"),
     "removeFault": ("DELETE", "/faults/{id}"),

@@ -64,6 +64,6 @@ export async function recover(session: Session, control: BrokerControl): Promise
     }
     // Only disk faults affect replication. One without a hit is not the cause, and verifyFaults must still report it.
     const blocking = (await listFaults(session)).filter(({ rule, hits }) => rule.disk !== undefined && hits > 0);
-    await Promise.allSettled(blocking.map((fault) => removeFault(session, fault)));
+    await Promise.allSettled(blocking.map(({ id }) => removeFault(session, { id })));
   }
 }

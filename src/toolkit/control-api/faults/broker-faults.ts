@@ -2,7 +2,7 @@
  * The faults of one broker, and the steps through which other brokers change and read them. Every broker has a copy of
  * every fault, even of one that names another broker. In a local cluster the copies outlive a restart, and are kept up to
  * date while the broker is down. A copy that `untilRestart` has ended is marked as removed, but stays installed, so that
- * `verifyFaults` still finds it.
+ * `verifyFaults` still finds it. An outage that was removed before its first hit is kept until it has been verified.
  */
 
 import { LOOKUP_CLIENT_ID } from '../../../base/client-traits.ts';
@@ -29,6 +29,7 @@ class BrokerFaults implements FaultSource {
   #node!: TestkitNode;
   readonly #installed = new Map<string, InstalledFault>();
   readonly #removed = new Map<string, InstalledFault>();
+  readonly #unverified = new Map<string, InstalledFault>();
 
   static of(node: TestkitNode): BrokerFaults {
     const faults = node.lasting(BrokerFaults);
@@ -47,8 +48,12 @@ class BrokerFaults implements FaultSource {
     return [...this.#installed.values()];
   }
 
+  get unverified(): InstalledFault[] {
+    return [...this.#unverified.values()];
+  }
+
   find(id: string): InstalledFault | undefined {
-    return this.#installed.get(id) ?? this.#removed.get(id);
+    return this.#installed.get(id) ?? this.#unverified.get(id) ?? this.#removed.get(id);
   }
 
   install(definition: FaultDefinition, { isAdopted = false } = {}): void {
@@ -66,11 +71,22 @@ class BrokerFaults implements FaultSource {
   remove(faults: readonly InstalledFault[]): void {
     for (const fault of faults) {
       fault.remove();
+      fault.standing = 'forgotten';
       this.#installed.delete(fault.id);
+      this.#unverified.delete(fault.id);
       this.#removed.set(fault.id, fault);
       evictOldest(this.#removed, REMOVED_FAULTS_MAX);
     }
     this.#changed(faults);
+  }
+
+  /** Removes a fault, or adopts one that is already removed, and keeps it for `verifyFaults`. */
+  removeUnverified(definition: FaultDefinition): void {
+    const fault = this.find(definition.id) ?? new InstalledFault(definition, this.#node.timer);
+    this.remove([fault]);
+    fault.standing = 'unverified';
+    this.#unverified.set(fault.id, fault);
+    evictOldest(this.#unverified, REMOVED_FAULTS_MAX);
   }
 
   match(request: ClientRequest): (() => Promise<FaultPlan>) | null {
@@ -176,17 +192,18 @@ class BrokerFaults implements FaultSource {
   }
 }
 
-/** Returns the fault with this ID, or all installed faults for null. */
+/** Returns the fault with this ID, or for null all faults that are installed or still to be verified. */
 function selected(node: TestkitNode, id: string | null): InstalledFault[] {
   const faults = BrokerFaults.of(node);
-  if (id === null) return faults.installed;
+  if (id === null) return [...faults.installed, ...faults.unverified];
   const fault = faults.find(id);
   return fault === undefined ? [] : [fault];
 }
 
 /** Installs another broker's copy on a broker whose process is new. */
-export function adoptFault(node: TestkitNode, definition: FaultDefinition): void {
-  BrokerFaults.of(node).install(definition, { isAdopted: true });
+export function adoptFault(node: TestkitNode, report: FaultReport): void {
+  if (report.standing === 'unverified') BrokerFaults.of(node).removeUnverified(report);
+  else BrokerFaults.of(node).install(report, { isAdopted: true });
 }
 
 export const installFault: NodeOperation<FaultDefinition, FaultReport> = {
@@ -218,14 +235,22 @@ export const releaseFaults: NodeOperation<string, null> = {
   },
 };
 
-/** Returns the number of faults that it found. */
-export const removeFaults: NodeOperation<string | null, number> = {
+/** Removes faults, and `verifyFaults` forgets them. */
+export const removeFaults: NodeOperation<string | null, null> = {
   name: 'faults.remove',
   worksWhileDown: true,
   run(node, id) {
-    const faults = selected(node, id);
-    BrokerFaults.of(node).remove(faults);
-    return faults.length;
+    BrokerFaults.of(node).remove(selected(node, id));
+    return null;
+  },
+};
+
+export const removeUnverified: NodeOperation<FaultDefinition, null> = {
+  name: 'faults.removeUnverified',
+  worksWhileDown: true,
+  run(node, definition) {
+    BrokerFaults.of(node).removeUnverified(definition);
+    return null;
   },
 };
 

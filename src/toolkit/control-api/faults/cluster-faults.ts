@@ -16,11 +16,12 @@ import {
   mergeCounts,
   releaseFaults,
   removeFaults,
+  removeUnverified,
   reportFaults,
 } from './broker-faults.ts';
 import { type FaultReport, hitCount, matchLimit, mergedCounts } from './installed-fault.ts';
 import { ruleText } from './matching.ts';
-import { checkRule } from './rule.ts';
+import { checkRule, hasEffect } from './rule.ts';
 
 const ID_BYTES = 4;
 const POLL_MS_MAX = 25;
@@ -47,22 +48,26 @@ export async function addFault({ cluster, random }: Session, input: FaultRule): 
 }
 
 export async function listFaults(session: Session): Promise<FaultStatus[]> {
-  return (await installedFaults(session)).filter(({ state }) => state !== 'removed');
+  return (await reportsByFault(session)).map(statusOf).filter(({ state }) => state !== 'removed');
 }
 
-/** This includes the faults that `untilRestart` has ended on every broker. */
-async function installedFaults({ cluster }: Session): Promise<FaultStatus[]> {
+/** This includes the faults that `untilRestart` has ended on every broker, and the removed ones that await verification. */
+async function reportsByFault({ cluster }: Session): Promise<FaultReport[][]> {
   const byId = new Map<string, FaultReport[]>();
   for (const report of (await callMembers(cluster, reportFaults, null)).flat()) {
     byId.set(report.id, [...(byId.get(report.id) ?? []), report]);
   }
-  return [...byId.values()].map(statusOf);
+  return [...byId.values()];
+}
+
+async function reportsOf(session: Session, id: string): Promise<FaultReport[]> {
+  const reports = (await callMembers(session.cluster, reportFaults, id)).flat();
+  if (reports.length === 0) throw await notFound(session, id);
+  return reports;
 }
 
 export async function describeFault(session: Session, { id }: { id: string }): Promise<FaultStatus> {
-  const reports = (await callMembers(session.cluster, reportFaults, id)).flat();
-  if (reports.length === 0) throw await notFound(session, id);
-  return statusOf(reports);
+  return statusOf(await reportsOf(session, id));
 }
 
 export async function waitForFault(
@@ -93,8 +98,18 @@ export async function releaseFault(session: Session, { id }: { id: string }): Pr
 }
 
 export async function removeFault(session: Session, { id }: { id: string }): Promise<null> {
-  const found = await callMembers(session.cluster, removeFaults, id);
-  if (!found.some((count) => count > 0)) throw await notFound(session, id);
+  const reports = await reportsOf(session, id);
+  const { rule, hits } = statusOf(reports);
+  // A second removal must not bring back a fault that has been forgotten.
+  const isMissed = hits === 0 && hasEffect(rule) && !reports.some(({ standing }) => standing === 'forgotten');
+  if (isMissed) await callMembers(session.cluster, removeUnverified, reports[0]!);
+  else await callMembers(session.cluster, removeFaults, id);
+  return null;
+}
+
+/** Unlike a reset, this leaves the faults that were removed earlier to `verifyFaults`. */
+export async function clearFaults(session: Session): Promise<null> {
+  for (const { id } of await listFaults(session)) await callMembers(session.cluster, removeFaults, id);
   return null;
 }
 
@@ -115,14 +130,17 @@ export async function adoptFaults(node: TestkitNode): Promise<void> {
 }
 
 export async function verifyFaults(session: Session): Promise<null> {
-  const faults = await installedFaults(session);
+  const faults = await reportsByFault(session);
   if (faults.length === 0 && !(await callMembers(session.cluster, hasLostFaults, null)).includes(false)) {
     const message =
       'The process of every broker has ended since the last reset, so faults that were never hit may be lost. ' +
       'Use kill() and restart(), which keep them.';
     throw new TestkitError('OTTLA_FAULT_NOT_HIT', message);
   }
-  const missed = faults.filter(({ hits }) => hits === 0);
+  const removed = faults.filter((reports) => reports.some(({ standing }) => standing === 'unverified'));
+  for (const [report] of removed) await callMembers(session.cluster, removeFaults, report!.id);
+
+  const missed = faults.map(statusOf).filter(({ hits }) => hits === 0);
   if (missed.length === 0) return null;
   const lines = missed.slice(0, REPORTED_FAULTS_MAX).map((status) => notHit(status, 'was never hit'));
   if (missed.length > lines.length) lines.push(`In total, ${missed.length} faults were never hit.`);
@@ -154,7 +172,8 @@ function notHit({ id, rule, state, nodeIds, nearestMiss }: FaultStatus, predicat
     reason = `${rule.nodeId === undefined ? 'Every broker' : `Broker ${rule.nodeId}`} has stopped since the fault was added.`;
   } else if (rule.disk !== undefined) reason = 'No records were written.';
   else if (nearestMiss === null) {
-    reason = "No Kafka client sent a request. Faults do not affect the control API's own calls, such as produce().";
+    reason =
+      "No Kafka client sent a request. Faults do not affect the control API's own calls, such as produce(), or lookups, such as ottla wait.";
   }
   if (rule.untilRestart === true && nodeIds.length === 0) reason += ' The fault has ended.';
   return `Fault ${id} ${ruleText(rule)} ${predicate}. ${reason}`;

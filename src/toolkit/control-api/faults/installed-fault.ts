@@ -18,11 +18,15 @@ export interface FaultCounts {
   readonly hits: Readonly<Record<string, number>>;
 }
 
+/** An `unverified` fault was removed before its first hit, and `verifyFaults` has not reported that yet. */
+type Standing = 'installed' | 'unverified' | 'forgotten';
+
 export interface FaultReport extends FaultDefinition {
   readonly nodeId: number;
   readonly counts: FaultCounts;
   readonly held: number;
   readonly isRemoved: boolean;
+  readonly standing: Standing;
   readonly isDown: boolean;
   readonly nearestMiss: NearMiss | null;
 }
@@ -49,6 +53,7 @@ export class InstalledFault {
   counts: FaultCounts = { matches: 0, hits: {} };
   nearestMiss: NearMiss | null = null;
   isRemoved = false;
+  standing: Standing = 'installed';
   hasOutlivedRestart = false;
   readonly #timer: Timer;
   /** The functions that end the current waits. */
@@ -98,8 +103,8 @@ export class InstalledFault {
   }
 
   report({ nodeId, stopped }: { nodeId: number; stopped: AbortSignal }): FaultReport {
-    const { id, rule, nodeIds, counts, isRemoved, nearestMiss } = this;
+    const { id, rule, nodeIds, counts, isRemoved, standing, nearestMiss } = this;
     const held = rule.hold === true ? this.#waits.size : 0;
-    return { id, rule, nodeIds, nodeId, counts, held, isRemoved, isDown: stopped.aborted, nearestMiss };
+    return { id, rule, nodeIds, nodeId, counts, held, isRemoved, standing, isDown: stopped.aborted, nearestMiss };
   }
 }

@@ -10,10 +10,12 @@ import {
   numberMatch,
   releaseFaults,
   removeFaults,
+  removeUnverified,
   reportFaults,
 } from './broker-faults.ts';
 import {
   addFault,
+  clearFaults,
   describeFault,
   listFaults,
   releaseFault,
@@ -40,6 +42,7 @@ export const faultOperations = {
   },
   releaseFault: { input: onlyId, run: releaseFault },
   removeFault: { input: onlyId, run: removeFault },
+  clearFaults: { input: noInput, run: clearFaults },
   verifyFaults: { input: noInput, run: verifyFaults },
 } satisfies Implementations;
 
@@ -48,6 +51,7 @@ export const faultNodeOperations: NodeOperations = [
   reportFaults,
   releaseFaults,
   removeFaults,
+  removeUnverified,
   numberMatch,
   mergeCounts,
   hasLostFaults,

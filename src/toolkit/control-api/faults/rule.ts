@@ -55,6 +55,11 @@ export function ruleValidator() {
   });
 }
 
+/** A rule without an effect only counts requests. */
+export function hasEffect({ error, disconnect, hold, delayMs = 0, disk }: FaultRule): boolean {
+  return error !== undefined || disconnect === true || hold === true || delayMs > 0 || disk !== undefined;
+}
+
 /** Throws a TestkitError with the first problem of a rule that has passed the schema. */
 export function checkRule(rule: FaultRule, cluster: ClusterLinks): void {
   const problem =

@@ -64,6 +64,7 @@ export const OUTPUTS = {
   listFaults: { type: 'array', items: { $ref: '#/components/schemas/FaultStatus' } },
   addFault: { $ref: '#/components/schemas/FaultStatus' },
   verifyFaults: null,
+  clearFaults: null,
   describeFault: { $ref: '#/components/schemas/FaultStatus' },
   removeFault: null,
   waitForFault: { $ref: '#/components/schemas/FaultStatus' },

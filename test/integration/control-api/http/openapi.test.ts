@@ -167,7 +167,7 @@ describe('the OpenAPI description', () => {
     await use('deleteGroup', { group: 'idle' });
 
     await use('waitForFault', fault, { timeoutMs });
-    for (const name of ['listFaults', 'describeFault', 'verifyFaults', 'removeFault'] as const) {
+    for (const name of ['listFaults', 'describeFault', 'verifyFaults', 'removeFault', 'clearFaults'] as const) {
       await use(name, fault);
     }
     await use('releaseFault', await use('addFault', {}, { api: 'Produce', hold: true }));

@@ -677,6 +677,10 @@ class PlainApi(BaseApi):
         """List the faults."""
         return self._port.call("listFaults", list[models.FaultStatus])
 
+    def clear_faults(self) -> None:
+        """Remove every fault, and exempt it from verification."""
+        self._port.call("clearFaults", object)
+
     def verify_faults(self) -> None:
         """Raises if a fault was never hit, and names the request that came closest to matching it."""
         self._port.call("verifyFaults", object)
@@ -825,6 +829,7 @@ class AsyncPlainApi(Counterpart[Target_co]):
     recover = awaitable(PlainApi.recover)
     fault_choices = awaitable(PlainApi.fault_choices)
     faults = awaitable(PlainApi.faults)
+    clear_faults = awaitable(PlainApi.clear_faults)
     verify_faults = awaitable(PlainApi.verify_faults)
     chaos_status = awaitable(PlainApi.chaos_status)
     advice = awaitable(PlainApi.advice)

@@ -46,6 +46,11 @@ public non-sealed class ControlApi implements BrowseApi, ChaosApi, ClusterApi, C
     http(this).post("/cluster/recover");
   }
 
+  /** Remove every fault, and exempt it from verification. */
+  public void clearFaults() {
+    http(this).delete("/faults");
+  }
+
   /** Explain why consumers get no records. */
   public Explanation explain() {
     return bind(http(this).get("/explain"), Explanation.class);

@@ -33,7 +33,7 @@ public sealed interface FaultsApi permits ControlApi {
     return bindList(http(this).get("/faults"), FaultStatus.class);
   }
 
-  /** Fails if an installed fault was never hit, and names the request that came closest to matching it. */
+  /** Fails if a fault was never hit, and names the request that came closest to matching it. */
   default void verifyFaults() {
     http(this).post("/faults/verify");
   }
