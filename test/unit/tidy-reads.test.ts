@@ -26,6 +26,7 @@ const OWN_DECODING = {
     'image/launcher/zookeeper-role.ts',
     'src/cli/detach/background-process.ts',
     'src/cli/run/process-tree.ts',
+    'src/cli/run/watched-child.ts',
     'src/io/available-memory.ts',
     'src/io/open-file-limit.ts',
     'src/io/process-identity.ts',

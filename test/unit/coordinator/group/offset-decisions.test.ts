@@ -26,6 +26,8 @@ type OffsetCommand = Of<
   | 'expireOffsets'
   | 'expireOffsetsNow'
   | 'resetGroups'
+  | 'restoreSubscription'
+  | 'forgetTopics'
 >;
 type Fixture = ConsumerGroupFixture;
 
@@ -207,6 +209,8 @@ const commands: Commands<Fixture, OffsetCommand> = {
       return { kind: 'expireOffsetsNow', isFirstSlice: true };
     },
   },
+  restoreSubscription: { 'of t': () => ({ kind: 'restoreSubscription', groupId: 'g', topics: ['t'] }) },
+  forgetTopics: { t: () => ({ kind: 'forgetTopics', names: ['t'] }) },
   resetGroups: {
     't was emptied, and one offset is restored': () => ({
       kind: 'resetGroups',
