@@ -73,8 +73,8 @@ test.each(['retention', 'a trim', 'an abort'])('a log without records after %s',
   const { kafka, consumer, findings } = await start();
   const first = await consumer();
   await first.lookUp();
-  await first.fetch([0]);
-  await first.fetch([5]);
+  // With read_uncommitted, an aborted record would be lag.
+  for (const offset of [0, 5]) await first.fetch([offset], 'jobs', 1);
   await (reason === 'retention' ? kafka.advance('15d') : kafka.emptyTopic('jobs'));
   if (reason === 'an abort') {
     const client = new kafkajs.Kafka({ brokers: [kafka.bootstrapServers], logLevel: kafkajs.logLevel.NOTHING });

@@ -27,10 +27,10 @@ export async function start({ partitions = 1, settings = {}, ...options } = {}) 
   await coordinatorOf(kafka.bootstrapServers, 'other');
   const consumer = async () => {
     const client = await clientOf(kafka.bootstrapServers);
-    const fetch = (offsets, topic = 'jobs') => {
+    const fetch = (offsets, topic = 'jobs', isolationLevel = 0) => {
       const partitions = offsets.map((fetchOffset, partition) => ({ partition, fetchOffset, partitionMaxBytes: 9999 }));
       pass(2);
-      return client.send('Fetch', 11, { sessionEpoch: -1, topics: [{ topic, partitions }] });
+      return client.send('Fetch', 11, { sessionEpoch: -1, isolationLevel, topics: [{ topic, partitions }] });
     };
     const partitionIndexes = Array.from({ length: partitions }, (_, index) => index);
     return {

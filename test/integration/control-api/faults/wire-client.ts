@@ -29,7 +29,7 @@ export function errorsOf(items: readonly { errorCode: number }[]): string[] {
 }
 
 export async function valuesOf(kafka: Testkit, topic: string): Promise<(string | null)[]> {
-  return (await kafka.records(topic, PATIENT)).map((record) => record.text());
+  return (await kafka.records(topic, { ...PATIENT, atLeast: 0 })).map((record) => record.text());
 }
 
 let topicCount = 0;
@@ -41,4 +41,6 @@ export async function newTopic(kafka: Testkit, partitions = 1): Promise<string> 
 export async function removeFaults(kafka: Testkit, faults: { remove(): Promise<void> }[]): Promise<void> {
   await Promise.all(faults.splice(0).map((fault) => fault.remove()));
   if ((await kafka.faults()).length > 0) throw new Error('a fault was not removed');
+  // A later test must not have to verify the faults that this one removed without a hit.
+  await kafka.verifyFaults().catch(() => undefined);
 }

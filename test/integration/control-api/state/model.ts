@@ -25,6 +25,8 @@ export async function runModel(kafka, rounds: number): Promise<void> {
   let quota = null;
   let down = null;
   let serial = 0;
+  // Only the next verification rejects for a fault that was removed without a hit.
+  let missedAt = null;
 
   const running = (choice) => {
     const nodeIds = addresses.map((_, index) => index + 1).filter((nodeId) => nodeId !== down);
@@ -58,7 +60,11 @@ export async function runModel(kafka, rounds: number): Promise<void> {
     addAnotherFault: addFault,
     request,
     requestAgain: request,
-    removeFault: () => seen.faults.shift()?.handle.remove(),
+    async removeFault() {
+      const fault = seen.faults.shift();
+      await fault?.handle.remove();
+      if (fault?.hits === 0) missedAt = serial;
+    },
     async produce() {
       await kafka.produce('orders', [{ value: `v${serial}` }]);
       data.records.push({ value: `v${serial}`, days: 0 });
@@ -121,7 +127,7 @@ export async function runModel(kafka, rounds: number): Promise<void> {
     limit: data.topicLimit ?? data.brokerLimit ?? '1048588',
     quota,
     faults: seen.faults.map(({ handle, hits }) => [handle.id, hits]),
-    verdict: seen.faults.some(({ hits }) => hits === 0) ? 'OTTLA_FAULT_NOT_HIT' : undefined,
+    verdict: missedAt === serial || seen.faults.some(({ hits }) => hits === 0) ? 'OTTLA_FAULT_NOT_HIT' : undefined,
     hitClients: seen.hitClients.toSorted(),
     riskyClients: seen.riskyClients.toSorted(),
   });
