@@ -31,7 +31,14 @@ describe.each(releases.filter((name) => name !== '5dc382f'))('the snapshot that 
     expect(await kafka.brokerConfigs('all')).toContainEqual(
       expect.objectContaining({ name: 'log.retention.ms', value: '172800000' }),
     );
-    expect(await kafka.group('billing')).toMatchObject({ partitions: [{ partition: 0, committedOffset: 1 }], lag: 1 });
+    // These exports have no subscriptions, so the partition without an offset counts too.
+    expect(await kafka.group('billing')).toMatchObject({
+      partitions: [
+        { partition: 0, committedOffset: 1, lag: 1 },
+        { partition: 1, committedOffset: null, lag: 1 },
+      ],
+      lag: 2,
+    });
     expect(await kafka.group('workers')).toMatchObject({
       type: 'share',
       partitions: [{ committedOffset: 2 }, { committedOffset: 1 }],
