@@ -4,7 +4,7 @@ import { readFileSync } from 'node:fs';
 /** @typedef {import('../test/support/gate/shards.ts').Shard} Shard */
 /**
  * `shard` is the value of OTTLA_SHARD for the `command`.
- * @typedef {Partial<Shard> & { name: string, command: string, shard: string, node?: number }} Part
+ * @typedef {Partial<Shard> & { name: string, command: string, shard: string }} Part
  */
 
 /** The core can use any number of cores and binds fixed ports, so nothing runs beside it. */
@@ -17,11 +17,8 @@ const CORE = [
 /** @type {() => Shard[]} */
 export const readShards = () => JSON.parse(readFileSync('test/support/gate/shards.json', 'utf8'));
 
-/** @type {(shard: Shard) => Part[]} */
-function partsOfShard(shard) {
-  const part = { ...shard, command: 'npm run test:compat', shard: shard.name };
-  return shard.nodes?.map((node) => ({ ...part, name: `${shard.name}-${node}`, node })) ?? [part];
-}
+/** @type {(shard: Shard) => Part} */
+const partOfShard = (shard) => ({ ...shard, command: 'npm run test:compat', shard: shard.name });
 
 /**
  * The choice is a comma-separated list of shards' names, which may include `core`.
@@ -37,4 +34,4 @@ export function namedShards(choice, shards) {
 
 /** @type {(choice: string, shards: readonly Shard[]) => Part[]} */
 export const partsOf = (choice, shards) =>
-  CORE.concat((choice === 'all' ? shards : namedShards(choice, shards)).flatMap(partsOfShard));
+  CORE.concat((choice === 'all' ? shards : namedShards(choice, shards)).map(partOfShard));

@@ -19,8 +19,7 @@ const STOP_GRACE_MS = 5000;
 
 /** Bash's `times` reports the CPU time of all descendants that were waited for, which Node.js cannot. */
 const TIMED_COMMAND = `
-  report=$1 node=$2; shift 2
-  if [ -n "$node" ]; then PATH=$(node .ci/node-release.js "$node") || exit 2; fi
+  report=$1; shift
   "$@"; status=$?
   LC_ALL=C; times >"$report"; exit $status`;
 
@@ -56,7 +55,7 @@ async function runBash(args, env, { write, signal }) {
  * Runs a part, or some of its files. Returns what test/support/gate/summary-reporter.ts wrote, and the CPU time.
  * @type {(part: Part, files: string[], context: Context) => Promise<object>}
  */
-async function runVitest({ name, command, shard, node }, files, context) {
+async function runVitest({ name, command, shard }, files, context) {
   const args = [...command.split(' '), ...(files.length > 0 ? ['--', ...files] : [])];
   context.write(`\n== ${name}: OTTLA_SHARD=${shard} ${args.join(' ')}\n`);
   const folder = mkdtempSync(join(tmpdir(), 'ottla-summary-'));
@@ -64,7 +63,7 @@ async function runVitest({ name, command, shard, node }, files, context) {
   const read = (path) => (existsSync(path) ? readFileSync(path, 'utf8') : '');
   const env = { ...process.env, OTTLA_SHARD: shard, OTTLA_TEST_SUMMARY: summaryPath };
   try {
-    const bashArgs = ['-c', TIMED_COMMAND, 'bash', timesPath, `${node ?? ''}`, ...args];
+    const bashArgs = ['-c', TIMED_COMMAND, 'bash', timesPath, ...args];
     const status = await runBash(bashArgs, env, context);
     const reported = read(summaryPath);
     const summary = { passed: 0, failed: 0, files: [], ...JSON.parse(reported || '{}') };

@@ -12,10 +12,8 @@ test('no row of .ci/owners.js is hidden by an earlier one', () => {
   expect(paths.filter((path) => paths.find((first) => path.startsWith(first)) !== path)).toEqual([]);
 });
 
-test('a list runs the core and each named shard once, in its order, and on each of its releases of Node.js', () => {
-  expect(namesOf(partsOf('image,core,newer-node,image', SHARDS))).toBe(
-    'core-quick core-integration core-compat image newer-node-24 newer-node-26',
-  );
+test('a list runs the core and each named shard once, in its order', () => {
+  expect(namesOf(partsOf('image,core,cost,image', SHARDS))).toBe('core-quick core-integration core-compat image cost');
 });
 
 test.each(['1', 'first', '', 'cost,', 'cost,first'])('the choice "%s" is refused with the names', (choice) => {

@@ -75,7 +75,7 @@ test('every shard has tests, a name of its own and a row in the manual', () => {
 
 test("the workflow gives each shard's job twice its estimate", () => {
   const installationMinutes = 5;
-  const minutes = SHARDS.map(({ seconds, nodes }) => installationMinutes + (seconds * (nodes?.length ?? 1)) / 60);
+  const minutes = SHARDS.map(({ seconds }) => installationMinutes + seconds / 60);
   const { jobs } = parse(read('.github/workflows/test.yml'));
   expect(jobs.gate['timeout-minutes']).toBeGreaterThanOrEqual(2 * Math.max(...minutes));
 });
@@ -90,14 +90,6 @@ test("each of the log's test files runs once more on disks that ignore case", ()
   expect(pathsOf((run) => run.ignoresCase)).toEqual(
     [...filesIn('test/unit/log'), ...filesIn('test/integration/log')].sort(),
   );
-});
-
-test('a shard runs the process tests on the release of Node.js that the Dockerfile ships', () => {
-  const major = Number(/^FROM node:(\d+)/m.exec(read('Dockerfile'))![1]);
-  const paths = pathsOf((run) => run.shard?.nodes?.includes(major) === true);
-  // The tests of `ottla check` mostly wait for services, so they run on one release.
-  const wanted = filesIn('test/crash').filter((path) => !path.startsWith('test/crash/check/'));
-  expect(paths).toEqual(expect.arrayContaining(wanted));
 });
 
 test('every benchmark has a smoke run', async () => {
@@ -132,9 +124,7 @@ test('the lists of exceptions and the shards name only files that exist', () => 
   const repeated = SHARDS.flatMap(({ repeats = [], caseInsensitive = [] }) => [...repeats, ...caseInsensitive]);
   const sharded = [...Object.keys(OWNERS), ...repeated];
   const tests = filesIn('test');
-  expect(
-    sharded.filter((entry) => !tests.some((path) => new RegExp(`^${entry.replace('*', '[^/]*')}`).test(path))),
-  ).toEqual([]);
+  expect(sharded.filter((entry) => !tests.some((path) => path.startsWith(entry)))).toEqual([]);
   expect([...SLOWEST_FILES, ...WITHOUT_PROC_FILES].filter((path) => !existsSync(join(repositoryPath, path)))).toEqual(
     [],
   );

@@ -4,7 +4,7 @@ import { readFileSync } from 'node:fs';
 export interface Shard {
   /** Selects the shard in OTTLA_SHARD, and names its job in the GitHub workflow. */
   readonly name: string;
-  /** The shard's wall time on two 2 GHz cores, for each of its `nodes`. */
+  /** The shard's wall time on two 2 GHz cores. */
   readonly seconds: number;
   /** Its CPU time. The gate runs shards concurrently while their ratios of CPU time to wall time fit the machine's cores. */
   readonly cpuSeconds: number;
@@ -12,13 +12,11 @@ export interface Shard {
   readonly exclusive?: boolean;
   /** Whether nothing may run beside it. Linux divides the cores among sessions, so a shard with many of them starves the others. */
   readonly alone?: boolean;
-  /** Files, folders with a trailing slash, or patterns with one `*`, that run again with this shard's `env` or `nodes`. */
+  /** Files, or folders with a trailing slash, that run again with this shard's `env`. */
   readonly repeats?: readonly string[];
   /** Files that the core runs once, and this shard repeats on disks that ignore case. */
   readonly caseInsensitive?: readonly string[];
   readonly env?: Readonly<Record<string, string>>;
-  /** The shard runs once on each of these major versions of Node.js. */
-  readonly nodes?: readonly number[];
 }
 
 export const SHARDS: readonly Shard[] = JSON.parse(readFileSync(new URL('./shards.json', import.meta.url), 'utf8'));
