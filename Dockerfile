@@ -1,8 +1,8 @@
-FROM node:24-slim AS base
+FROM node:26-slim AS base
 # Many health checks call `nc -z`, `curl` or `wget`.
 RUN apt-get update && apt-get install -y --no-install-recommends curl netcat-openbsd wget && apt-get clean && rm -rf /var/lib/apt/lists/*
 
-FROM node:24-slim AS build
+FROM node:26-slim AS build
 WORKDIR /opt/ottla
 COPY package.json package-lock.json ./
 RUN npm ci --ignore-scripts --no-audit --no-fund

@@ -7,7 +7,7 @@ import { SHARDS } from './test/support/gate/shards.ts';
 import { STRIPPED_FILE, strippedImports } from './test/support/gate/stripped-source.ts';
 import { findSuites, isolationOf, WITHOUT_PROC_FILES } from './test/support/gate/suites.ts';
 
-// Node.js 20 parses these certificates at every start, which can take longer than the start of a broker. In the tests, only npm needs
+// Node.js parses these certificates at every start, which can take longer than the start of a broker. In the tests, only npm needs
 // them, and it ignores them if it has a `cafile`.
 if (process.env['npm_config_cafile']) delete process.env['NODE_EXTRA_CA_CERTS'];
 
@@ -76,7 +76,7 @@ export default defineConfig({
     // Vite does not see which tests import which source files, so watch mode reruns all chosen tests.
     forceRerunTriggers: [`${import.meta.dirname}/src/**`],
     // Projects and runs share the transformed test files through this cache.
-    experimental: { fsModuleCache: true },
+    fsModuleCache: true,
     coverage: { include: ['src/**/*.{ts,tsx}'], reporter: ['text-summary', 'html', 'json'], reportOnFailure: true },
     pool: 'forks',
     // Many tests wait for timers or for other processes, so the cores stay busy only with some more workers.

@@ -152,7 +152,7 @@ const PARTS = {
     'npm/get-east-asian-width',
   ],
   'kafka-tools': ['cli/kafka-tools/(?!tool-names).*'],
-  run: ['cli/run', 'npm/(cross-spawn|which|isexe|path-key|shebang-.*)'],
+  run: ['cli/run', 'npm/(cross-spawn|path-key|shebang-.*)'],
   zookeeper: ['cli/zookeeper', 'membership'],
   'text-sockets': ['net/text-sockets'],
   check: ['(cli|toolkit)/check', 'net/tcp-proxy'],

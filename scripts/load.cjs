@@ -3,12 +3,10 @@
 // A process that finds no usable cache writes one. docs/internals/performance.md says when and where.
 
 // This check comes first, and uses old syntax, so that every release of Node.js can run it. It matches `engines` in
-// package.json: 21 and early releases of 22 lack `process.getBuiltinModule` and TLS's `allowPartialTrustChain`. Bun and
-// Deno report a version of Node.js that says little about them.
-const [major, minor] = process.versions.node.split('.').map(Number);
-const isSupported = major > 22 || (major === 22 && minor >= 9) || (major === 20 && minor >= 19);
+// package.json. Bun and Deno report a version of Node.js that says little about them.
+const isSupported = Number.parseInt(process.versions.node, 10) >= 26;
 if (!isSupported && process.versions.bun === undefined && process.versions.deno === undefined) {
-  const message = `Node.js ${process.versions.node} is not supported. Use 20.19 or a later 20.x, or 22.9 or later.`;
+  const message = `Node.js ${process.versions.node} is not supported. Use Node.js 26 or later.`;
   if (require.main !== module) throw new Error(`Ottla: ${message}`);
   console.error(`ottla: ${message}`);
   process.exit(1);
@@ -77,7 +75,7 @@ const { source, scripts, savedBytes } = realProcess[stateKey];
  */
 function engineTag() {
   try {
-    return probe.createCachedData().toString('hex', 12, major > 20 ? 20 : 16);
+    return probe.createCachedData().toString('hex', 12, 20);
   } catch {
     return 'unknown';
   }

@@ -1,11 +1,11 @@
 // Runs the registries' tools, and applies their size limits.
 import { statSync } from 'node:fs';
 import { basename } from 'node:path';
-import spawn from 'cross-spawn';
+import { spawnSync } from 'cross-spawn';
 
 /** Returns both of the tool's outputs, or throws an error that contains them. */
 export function runTool(command: string, args: readonly string[], cwd?: string): string {
-  const { status, error, stdout, stderr } = spawn.sync(command, args, { cwd, encoding: 'utf8' });
+  const { status, error, stdout, stderr } = spawnSync(command, args, { cwd, encoding: 'utf8' });
   if (status === 0) return `${stdout}${stderr}`;
   throw new Error(`"${[command, ...args].join(' ')}" failed:\n${error?.message ?? `${stdout}${stderr}`}`);
 }

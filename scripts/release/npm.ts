@@ -1,7 +1,7 @@
 // The tarball for npm. The repository's address is added in a copy, so that the checkout stays unchanged.
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { extract } from 'tar';
+import { extractSync } from 'tar';
 import { manifest, root } from '../packaging/checkout.ts';
 import { runTool } from './checks.ts';
 import { withAbsoluteLinks } from './repository.ts';
@@ -38,7 +38,7 @@ export function releaseNpm({
   out: string;
   scratch: string;
 }): string[] {
-  extract({ file: pack({ folder: root, out: scratch }), cwd: scratch, sync: true });
+  extractSync({ file: pack({ folder: root, out: scratch }), cwd: scratch });
   const folder = join(scratch, 'package');
   // The scripts and their tools work only in a checkout.
   const { scripts, devDependencies, ...fields } = manifest;

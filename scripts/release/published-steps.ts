@@ -19,8 +19,8 @@ const throughBlock = (start: string): RegExp => new RegExp(`${start}.*?^\`{3}$`,
 const npmEdits = ({ version }: Publication): Edit[] => [
   [
     'README.md',
-    /or 22\.12 or later\..*?(?=In a second terminal)/gs,
-    `or 22.9 or later. Install Ottla in a project, and start it:
+    /In a fresh clone, each.*?(?=In a second terminal)/gs,
+    `Install Ottla in a project, and start it:
 
 ${shell('mkdir my-app && cd my-app && npm init -y', 'npm install --save-dev ottla', 'npx ottla start')}
 
@@ -29,14 +29,13 @@ The broker serves on \`localhost:9092\`, with its data in \`./data\`. `,
   [
     'README.md',
     throughBlock('Nothing is published yet'),
-    `Your project needs Ottla, a Kafka client and a test runner:\n\n${shell('npm install --save-dev ottla kafkajs vitest@4')}`,
+    `Your project needs Ottla, a Kafka client and a test runner:\n\n${shell('npm install --save-dev ottla kafkajs vitest@5')}`,
   ],
   ['README.md', 'To work on Ottla, read', 'To work on Ottla, run `npm test` in a clone, and read'],
   ['docs/start/tutorial.md', /Nothing is published yet.*install it/g, 'Install Ottla'],
-  ['docs/start/install.md', /22\.12 or later\..*? in a project/g, '22.9 or later. Install Ottla in a project'],
+  ['docs/start/install.md', /Nothing is published yet.*? in a project/g, 'Install Ottla in a project'],
   ['docs/start/', 'npm pack\ncd ..\n', ''],
   ['docs/start/', /(\.\.\/ottla|(ottla@)?\/path\/to)\/ottla-[\d.]+tgz/g, 'ottla'],
-  ['docs/start/install.md', ' Once built, it also runs on Node.js 22.9.', ''],
   ['docs/start/install.md', 'can replace the tarball', 'installs an unreleased commit'],
   ['docs/start/ci.md', / Nothing is published yet.*\n.*/g, ''],
   ['docs/migrate/migrating.md', /npm start( --)?/g, 'npx ottla start'],

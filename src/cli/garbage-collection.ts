@@ -10,28 +10,25 @@ import { changeV8Flag } from './v8-flags.ts';
 
 /** A full collection is triggered once the old generation has grown by this factor, even if headroom is left. */
 const OBJECT_GROWTH_MAX = 1.5;
+/** This is the V8 of Node.js 26. Other releases get no special treatment, because an unknown flag prints an error. */
+const IS_V8_14 = process.versions.v8.startsWith('14.');
+/** V8 14 has a separate limit for buffers, which the headroom does not raise. This flag makes them count as heap growth. */
+const SHARED_LIMIT_FLAG = 'external-memory-accounted-in-global-limit';
 /**
- * V8 13 and 14 (Node.js 24 to 26) have a separate limit for buffers, which the headroom does not raise. This flag makes
- * buffers count as heap growth, as in earlier releases. Other releases are left alone, because an unknown flag prints
- * an error.
+ * V8 14 collects the young generation only after this much new buffer memory. A headroom of that size would be used up
+ * first, so it is doubled. A smaller one is kept, because memory is then short.
  */
-const SHARED_LIMIT_FLAG = /^1[34]\./.test(process.versions.v8) ? 'external-memory-accounted-in-global-limit' : null;
-/**
- * V8 14 collects the young generation only after this much new buffer memory, twice as much as Node.js 20 allows. A
- * headroom of that size would be used up first, so it is doubled. A smaller one is kept, because memory is then short.
- */
-const YOUNG_BUFFER_BYTES = process.versions.v8.startsWith('14.') ? 64 * 2 ** 20 : null;
+const YOUNG_BUFFER_BYTES = 64 * 2 ** 20;
 
 /** Call this once, after the broker has started. */
 export function tuneGarbageCollection(usualHeadroomBytes: number): void {
-  const needsMore = YOUNG_BUFFER_BYTES !== null && usualHeadroomBytes >= YOUNG_BUFFER_BYTES;
+  const needsMore = IS_V8_14 && usualHeadroomBytes >= YOUNG_BUFFER_BYTES;
   const headroomBytes = needsMore ? 2 * YOUNG_BUFFER_BYTES : usualHeadroomBytes;
   // These modules are loaded lazily to save milliseconds at startup. `getBuiltinModule` is used because code that was
   // loaded from V8's code cache cannot call `import()`.
   const v8 = process.getBuiltinModule('node:v8');
   const { PerformanceObserver } = process.getBuiltinModule('node:perf_hooks');
-  if (SHARED_LIMIT_FLAG !== null)
-    changeV8Flag({ flag: `--${SHARED_LIMIT_FLAG}`, byDefault: `--no-${SHARED_LIMIT_FLAG}` });
+  if (IS_V8_14) changeV8Flag({ flag: `--${SHARED_LIMIT_FLAG}`, byDefault: `--no-${SHARED_LIMIT_FLAG}` });
 
   let growingPercent = 0;
   let leastOldBytes = Number.POSITIVE_INFINITY;

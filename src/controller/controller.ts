@@ -560,10 +560,8 @@ export class Controller {
 
   /** Blocks other commands until the given command has appended its records or has failed. */
   async #exclusively<T>(handled: Promise<T>): Promise<T> {
-    let release!: () => void;
-    this.#handling = new Promise((resolve) => {
-      release = resolve;
-    });
+    const { promise, resolve: release } = Promise.withResolvers<void>();
+    this.#handling = promise;
     try {
       return await handled;
     } finally {

@@ -14,14 +14,14 @@ const blockSizes = new Map<number, number | null>();
 /** Throws if the path is inaccessible. Returns an unknown size on file systems and sandboxes that lack statfs. */
 export function volumeSizeOf(path: string): VolumeSize {
   const { dev } = fs.statSync(path);
-  let stats: fs.StatsFs & { readonly frsize?: number };
+  let stats: fs.StatsFs;
   try {
     stats = fs.statfsSync(path);
   } catch {
     return UNKNOWN_VOLUME_SIZE;
   }
   const { bsize, frsize, blocks, bavail, bfree } = stats;
-  // Linux counts blocks in units of `frsize`, which older Node versions do not report. `bsize` is not always a
+  // Linux counts blocks in units of `frsize`, which Node.js 26.0 does not report. `bsize` is not always a
   // substitute: on Docker Desktop it is 256 times `frsize`.
   const unit = process.platform !== 'linux' ? bsize : frsize || (bsize <= PAGE_SIZE ? bsize : blockSizeOf(path, dev));
   if (unit === null) return UNKNOWN_VOLUME_SIZE;

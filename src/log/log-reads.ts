@@ -122,7 +122,7 @@ export class LogReads {
     readsLarge: boolean,
   ): Steps<TimestampOffset | null | 'large'> {
     const log = this.#log;
-    for (let from = startOffset(); ; ) {
+    for (let from = startOffset(); ;) {
       const search = { timestampMs, startOffset: from };
       const stored = log.segments.findBatch(search);
       if (stored === null) return null;

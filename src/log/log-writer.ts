@@ -747,12 +747,7 @@ export class LogWriter {
 }
 
 function newGroup(segment: LogSegment, position: number): WriteGroup {
-  let resolve: () => void = () => {};
-  let reject: (error: Error) => void = () => {};
-  const written = new Promise<void>((onDone, onFailed) => {
-    resolve = onDone;
-    reject = onFailed;
-  });
+  const { promise: written, resolve, reject } = Promise.withResolvers<void>();
   // With acks=0 nobody awaits this promise. Failures reach the log directory through `fail`.
   written.catch(() => {});
   return { segment, position, blocks: [], starts: [], ends: [], size: 0, endOffset: 0, written, resolve, reject };

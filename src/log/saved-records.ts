@@ -132,7 +132,7 @@ function* chunksOf(
   const { files } = log.environment;
   const isWanted = (bytes: Buffer) =>
     batch.lastOffset(bytes, 0) >= save.startOffset && batch.baseOffset(bytes, 0) < save.endOffset;
-  for (let at = from; at < to; ) {
+  for (let at = from; at < to;) {
     const batches: Buffer[] = [];
     const handle = files.acquire(segment.file);
     try {

@@ -1,18 +1,18 @@
 /**
- * Renders the Prometheus text format with prom-client, which is loaded only if the metrics port is enabled.
+ * Renders the Prometheus text format with the official client, which is loaded only if the metrics port is enabled.
  *
- * Each scrape builds its own registry from the sources. prom-client's global registry is not used, so several brokers
+ * Each scrape builds its own registry from the sources. The client's global registry is not used, so several brokers
  * can share a process, and the series of a deleted topic disappear with the next scrape.
  */
 
-import type { Gauge as PromGauge } from 'prom-client';
+import type { Gauge as PromGauge } from '@prometheus-io/client';
 import type { Timer } from '../base/clock.ts';
 import { loadPackage } from '../base/packages.ts';
 import { requireFrom } from '../base/require.ts';
 import { sleep } from '../base/sleep.ts';
 import { MetricCollection, type MetricFamily, type MetricSource } from './metric-family.ts';
 
-type PromFamily = Awaited<ReturnType<PromGauge['get']>>;
+type PromFamily = Awaited<ReturnType<PromGauge<string>['get']>>;
 
 export interface Exposition {
   readonly contentType: string;
@@ -25,12 +25,12 @@ const SAMPLES_PER_SLICE = 500;
 
 export function loadExposition(sources: readonly MetricSource[], timer: Timer): Exposition {
   const { Gauge, Registry } = loadPackage(
-    { name: 'prom-client', consequence: 'the metrics port cannot be served' },
-    () => requireFrom(import.meta.url)('prom-client') as typeof import('prom-client'),
+    { name: '@prometheus-io/client', consequence: 'the metrics port cannot be served' },
+    () => requireFrom(import.meta.url)('@prometheus-io/client') as typeof import('@prometheus-io/client'),
   );
 
-  /** Passes a family's collected values to prom-client unchanged, whichever labels each value has. */
-  class CollectedFamily extends Gauge {
+  /** Passes a family's collected values to the client unchanged, whichever labels each value has. */
+  class CollectedFamily extends Gauge<string> {
     readonly #family: MetricFamily;
 
     constructor(family: MetricFamily, registry: InstanceType<typeof Registry>) {
@@ -43,7 +43,7 @@ export function loadExposition(sources: readonly MetricSource[], timer: Timer): 
       return {
         name,
         help,
-        // prom-client's types declare a numeric enum that does not exist at run time. It prints this string as it is.
+        // The client's types declare a numeric enum that does not exist at run time. It prints this string as it is.
         type: kind as unknown as PromFamily['type'],
         aggregator: 'sum',
         collect: () => {},

@@ -1,5 +1,4 @@
 /** An abstraction of an outgoing socket, so that a simulation can substitute its own network. */
-import { channel } from 'node:diagnostics_channel';
 import { connect, isIP, type LookupFunction, type Socket } from 'node:net';
 import { coalescedLookup } from './host-lookup.ts';
 import { type ClientTls, tlsErrorText, verificationOptions } from './tls-context.ts';
@@ -41,16 +40,12 @@ export interface SocketAddress {
 
 export type NodeSocketFactory = (address: SocketAddress, events: SocketEvents) => NodeSocket;
 
-/** `ottla run` must recognize the brokers' own connections, and Node.js 20 omits TLS sockets from `net.client.socket`. */
-export const TLS_SOCKET_CHANNEL = 'ottla.tls.socket';
-
 /** Opens a real TCP connection. */
 export const openNodeSocket: NodeSocketFactory = (address, events) => {
   const { host, port, tls, lookup = coalescedLookup } = address;
   const socket =
     tls === undefined ? connect({ host, port, lookup, noDelay: true, keepAlive: true }) : connectTls(address, tls);
   if (tls !== undefined) explainRefusal(socket, tls.context);
-  if (tls !== undefined) channel(TLS_SOCKET_CHANNEL).publish({ socket });
   let failure: Error | null = null;
   let over = false;
   socket.on(tls === undefined ? 'connect' : 'secureConnect', () => events.connected());

@@ -32,7 +32,7 @@ export async function committedBatches(
   const endOffset = partition.highWatermark;
   const uncommitted = new UncommittedRanges(partition, startOffset, endOffset);
   const copies: Buffer[] = [];
-  for (let offset = startOffset; offset < endOffset; ) {
+  for (let offset = startOffset; offset < endOffset;) {
     if (timeBudget.isSpent()) await timeBudget.nextIteration();
     const read = await partition.read(offset, READ_BYTES, { minOneBatch: true, endOffset });
     if (read.kind === 'failed') return read.error;

@@ -279,7 +279,7 @@ export class InFlightRecords {
     }
     if (nextOffset > firstOffset) gaps.push({ firstOffset, lastOffset: nextOffset - 1 });
     // Archiving a gap may move the window, which brings further gaps within reach.
-    for (let done = 0; done < gaps.length; ) {
+    for (let done = 0; done < gaps.length;) {
       const reach = Math.max(this.endOffset, this.#startOffset + inFlightLimit);
       const next = gaps.slice(done).filter((gap) => gap.firstOffset < reach);
       if (next.length === 0) return;

@@ -93,7 +93,7 @@ export function mapRanges<Range extends OffsetRange>(
   const changed: Run[] = [];
   let index = 0;
   for (const run of runs) {
-    for (let firstOffset = run.firstOffset; firstOffset <= run.lastOffset; ) {
+    for (let firstOffset = run.firstOffset; firstOffset <= run.lastOffset;) {
       while (index < ranges.length && ranges[index]!.lastOffset < firstOffset) index++;
       const range = ranges[index];
       const isInside = range !== undefined && range.firstOffset <= firstOffset;

@@ -1,11 +1,16 @@
 // @platformatic/kafka against a broker in the same process.
 
-import type { Message } from '@platformatic/kafka';
+import {
+  Admin,
+  Consumer,
+  type Message,
+  ProduceAcks,
+  Producer,
+  stringDeserializers,
+  stringSerializers,
+} from '@platformatic/kafka';
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
-import { platformatic } from '../support/clients/platformatic.ts';
 import { type EmbeddedBroker, fresh, startEmbedded } from '../support/clusters/embedded.ts';
-
-const { Admin, Consumer, ProduceAcks, Producer, stringDeserializers, stringSerializers } = platformatic;
 
 type Text = Message<string, string, string, string>;
 
@@ -77,9 +82,6 @@ describe('@platformatic/kafka', () => {
 
   // The client has optional packages for Snappy and LZ4.
   for (const compression of ['none', 'gzip', 'snappy', 'lz4', 'zstd'] as const) {
-    // The client relies on Node's zstd, which exists from 22.15 on.
-    const unable = compression === 'zstd' && Number(process.versions.node.split('.')[0]) < 22;
-    if (unable) continue;
     test(`records compressed with ${compression} are consumed unchanged`, async () => {
       const topic = fresh(`platformatic-${compression}`);
       await admin().createTopics({ topics: [topic], partitions: 1, replicas: 1 });

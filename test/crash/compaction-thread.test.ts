@@ -71,7 +71,7 @@ class Client {
   async readAll(topic: string, endOffset: number): Promise<{ offsets: number[]; last: Map<string, string> }> {
     const offsets: number[] = [];
     const last = new Map<string, string>();
-    for (let fetchOffset = 0; fetchOffset < endOffset; ) {
+    for (let fetchOffset = 0; fetchOffset < endOffset;) {
       const partition = { partition: 0, fetchOffset, partitionMaxBytes: 1_048_576, currentLeaderEpoch: -1 };
       const answer = await this.ask('Fetch', 12, {
         ...{ maxWaitMs: 100, minBytes: 1, sessionId: 0, sessionEpoch: -1 },

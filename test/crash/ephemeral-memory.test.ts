@@ -9,7 +9,7 @@ import { startProcess } from '../support/processes.ts';
 const hasPrlimit = spawnSync('prlimit', ['--version']).status === 0;
 const patiently = { timeout: 60_000, interval: 50 };
 
-/** The data segment of an empty process. Node.js 24 reserves 512 MiB for code, which counts against the limit. */
+/** The data segment of an empty process. Node.js reserves address space for code, which counts against the limit. */
 function emptyProcessBytes(): number {
   const program = "fs.readFileSync('/proc/self/status', 'latin1').match(/VmData:\\s+(\\d+)/)[1]";
   return 1024 * Number(spawnSync(process.execPath, ['--print', program], { encoding: 'utf8' }).stdout);
@@ -42,7 +42,7 @@ test.runIf(hasPrlimit)(
     };
 
     await sendMb('bounded', 1000);
-    // Resident memory includes garbage and freed pages. It levels off at 140 MB on Node.js 20, and near 300 MB on 24.
+    // Resident memory includes garbage and freed pages.
     expect(residentMb()).toBeLessThan(450);
 
     await expect(sendMb('all', 1000)).rejects.toThrow(/disk error/i);

@@ -57,7 +57,7 @@ test.each([0, 3])('a shortcut is named only after a failure (exit code %i)', asy
     const consumer = new Kafka({ brokers: [process.env.KAFKA_BROKERS] }).consumer({ groupId: 'g' });
     consumer.subscribe({ topic: 'missing' }).then(() => process.exit(${exitCode}));`;
   const stderr = exitCode === 0 ? '' : expect.stringMatching(/Topic "missing" .*OTTLA_SHORTCUTS=minimal\.\n$/);
-  // kafkajs sets a negative timeout, of which Node.js 24 warns in the script's process.
+  // kafkajs sets a negative timeout, of which Node.js warns in the script's process.
   expect(await project().ottla('--', node, '--no-warnings', '-e', script)).toEqual({ exitCode, stdout: '', stderr });
 });
 

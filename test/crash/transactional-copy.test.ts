@@ -116,7 +116,7 @@ describe.skipIf(toolchain.kind === 'missing')(suiteTitle('TransactionalMessageCo
       },
     });
     // Read until nothing has arrived for a while, so that any surplus records are seen too.
-    for (let last = -1, idleMs = 0; idleMs < (values.length < records ? 60_000 : 1000); ) {
+    for (let last = -1, idleMs = 0; idleMs < (values.length < records ? 60_000 : 1000);) {
       idleMs = batches === last ? idleMs + 100 : 0;
       last = batches;
       await sleep(100);

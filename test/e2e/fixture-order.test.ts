@@ -22,7 +22,7 @@ test('a test that uses only sharedKafka gets no reset', async ({ sharedKafka: ka
   expect(await kafka.records('orders')).toHaveLength(2);
 });
 
-test.skipIf(false).sequential.for([1, 2])('case %i keeps it too', async (_, { kafka: _kafka }) => {
+test.skipIf(false).runIf(true).for([1, 2])('case %i keeps it too', async (_, { kafka: _kafka }) => {
   expect(await orders()).toEqual(['arranged']);
 });
 

@@ -50,7 +50,7 @@ describe('kafkajs', () => {
         eachBatchAutoResolve: false,
         eachBatch: async ({ batch, resolveOffset }) => {
           // Each transaction copies ten records. After an abort, the same ten are copied again.
-          for (let at = 0; at < batch.messages.length; ) {
+          for (let at = 0; at < batch.messages.length;) {
             const messages = batch.messages.slice(at, at + 10);
             const next = String(Number(messages.at(-1)!.offset) + 1);
             const transaction = await producer.transaction();

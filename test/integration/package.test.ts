@@ -89,7 +89,7 @@ function runAs(version: string, args: string[]) {
 
 const command = 'node_modules/ottla/dist/bundle/main.cjs';
 
-test.each(['20.18.3', '21.7.3', '22.8.0'])('Node.js %s is refused in one line', (version) => {
+test.each(['20.19.0', '25.9.0'])('Node.js %s is refused in one line', (version) => {
   const { status, stdout, stderr } = runAs(version, [command, '--version']);
   expect([status, stdout]).toEqual([1, '']);
   expect(stderr).toMatch(new RegExp(`^ottla: Node.js ${version} is not supported. Use .*\n$`));
@@ -100,7 +100,7 @@ test('the library throws on an unsupported version of Node.js', () => {
   expect(runAs('22.2.0', ['--eval', program]).stdout).toContain('Node.js 22.2.0 is not supported');
 });
 
-test('the oldest versions that `engines` names are accepted', () => {
+test('the oldest version that `engines` names is accepted', () => {
   const { engines } = JSON.parse(readFileSync(join(repositoryPath, 'package.json'), 'utf8'));
-  for (const version of engines.node.match(/[\d.]+/g)) expect(runAs(version, [command, '--version']).status).toBe(0);
+  expect(runAs(engines.node.replace('>=', ''), [command, '--version']).status).toBe(0);
 });

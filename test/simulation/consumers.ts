@@ -35,7 +35,7 @@ export async function runConsumer(options: ClientOptions, isolation: Isolation, 
 /** Reads a whole partition. */
 export async function readAll(options: ClientOptions, source: Source, endOffset: number): Promise<void> {
   const client = new Client(options);
-  for (let offset = await firstOffset(client, source); offset < endOffset; ) {
+  for (let offset = await firstOffset(client, source); offset < endOffset;) {
     const next = await consume(client, source, offset);
     if (next === null) await client.pause();
     else offset = next;

@@ -113,7 +113,7 @@ function endOffsetOnDisk(disk: SimulatedDisk, directory: string): number {
   if (segment === undefined) return 0;
   const bytes = disk.readFile(`${directory}/${segment}`);
   let endOffset = Number.parseInt(segment, 10);
-  for (let position = 0; position + header.RECORD_BATCH_OVERHEAD <= bytes.length; ) {
+  for (let position = 0; position + header.RECORD_BATCH_OVERHEAD <= bytes.length;) {
     const size = header.sizeInBytes(bytes, position);
     if (size < header.RECORD_BATCH_OVERHEAD || position + size > bytes.length) break;
     endOffset = header.nextOffset(bytes, position);

@@ -335,7 +335,7 @@ class Connection {
 
 /** `requests` must consist of complete frames. */
 function hasOldMarkers(requests: Buffer): boolean {
-  for (let position = 0; position + FRAME_START_SIZE <= requests.length; ) {
+  for (let position = 0; position + FRAME_START_SIZE <= requests.length;) {
     const end = position + 4 + requests.readInt32BE(position);
     if (requests.readInt16BE(position + 4) === writeTxnMarkersRequest.apiKey) {
       const reader = new Reader(requests.subarray(position + 4, end));

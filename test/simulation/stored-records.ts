@@ -26,7 +26,7 @@ export function* storedBatches(disk: SimulatedDisk, directory: string): Generato
 
 /** Returns whether the batches fill the segment. */
 export function* intactBatches(disk: SimulatedDisk, segment: string): Generator<Buffer, boolean> {
-  for (let rest = disk.readFile(segment); rest.length > 0; ) {
+  for (let rest = disk.readFile(segment); rest.length > 0;) {
     const size = rest.length < header.RECORD_BATCH_OVERHEAD ? 0 : header.sizeInBytes(rest, 0);
     if (size < header.RECORD_BATCH_OVERHEAD || size > rest.length) return false;
     const batch = rest.subarray(0, size);

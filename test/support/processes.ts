@@ -267,7 +267,7 @@ async function answersApiVersions({ host, port, isTls }: ProbedAddress): Promise
     socket.on('error', () => finish(false));
     socket.on('close', () => finish(false));
     socket.on('connect', () => socket.write(apiVersionsFrame));
-    socket.on('data', (data) => {
+    socket.on('data', (data: Buffer) => {
       received = Buffer.concat([received, data]);
       if (received.length >= 10) finish(received.readInt32BE(4) === 1 && received.readInt16BE(8) === 0);
     });

@@ -76,7 +76,7 @@ export function wideBatch(records: readonly WideRecord[], options: WideBatchOpti
 /** Reads batches that are uncompressed or gzipped and whose records have no headers. Control batches are left out. */
 export function readWideBatches(bytes: Buffer): WideBatch[] {
   const batches: WideBatch[] = [];
-  for (let position = 0; position + HEADER_SIZE <= bytes.length; ) {
+  for (let position = 0; position + HEADER_SIZE <= bytes.length;) {
     const batch = bytes.subarray(position, position + 12 + bytes.readInt32BE(position + 8));
     position += batch.length;
     const attributes = batch.readInt16BE(21);

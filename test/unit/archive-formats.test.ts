@@ -1,5 +1,5 @@
 import { unzipSync } from 'fflate';
-import { Parser } from 'tar';
+import { entriesSync } from 'tar';
 import { afterEach, expect, test, vi } from 'vitest';
 import { readTar, writeTar, writeZip } from '../../scripts/packaging/archive-formats.ts';
 
@@ -19,13 +19,8 @@ test('archives keep empty files, and names that are long or not ASCII', () => {
 });
 
 test('a tar file marks the executable files', () => {
-  const modes: unknown[] = [];
-  const parser = new Parser().on('entry', (entry) => {
-    modes.push(entry.mode);
-    entry.resume();
-  });
-  parser.end(writeTar([files[0]!, { ...files[1]!, isExecutable: true }]));
-  expect(modes).toEqual([0o644, 0o755]);
+  const tar = writeTar([files[0]!, { ...files[1]!, isExecutable: true }]);
+  expect(Array.from(entriesSync(tar), ({ mode }) => mode)).toEqual([0o644, 0o755]);
 });
 
 test('archives do not depend on the time or the time zone', () => {

@@ -13,15 +13,15 @@ interface LockedPackage {
 const lock = JSON.parse(readFileSync(join(import.meta.dirname, '../../package-lock.json'), 'utf8'));
 const installed = Object.entries<LockedPackage>(lock.packages).filter(([, { dev }]) => dev !== true);
 
-/** Whether the range has an open-ended alternative that starts at or below 20.19.0. */
+/** Whether the range has an open-ended alternative that starts at or below 26.0.0. */
 function admitsEverySupportedNode(range: string): boolean {
   return range.split('||').some((alternative) => {
     const [, major, minor = 0, patch = 0] = /^>=\s*(\d+)(?:\.(\d+))?(?:\.(\d+))?$/.exec(alternative.trim()) ?? [];
-    return Number(major) * 1e6 + Number(minor) * 1e3 + Number(patch) <= 20_019_000;
+    return Number(major) * 1e6 + Number(minor) * 1e3 + Number(patch) <= 26_000_000;
   });
 }
 
-test('every runtime dependency supports Node.js 20.19 and later', () => {
+test('every runtime dependency supports Node.js 26 and later', () => {
   // The entry with the empty path is Ottla itself.
   const refusing = installed.filter(
     ([path, { engines }]) => path !== '' && !admitsEverySupportedNode(engines?.node ?? '>=0'),
@@ -29,7 +29,7 @@ test('every runtime dependency supports Node.js 20.19 and later', () => {
   expect(refusing.map(([path, { engines }]) => `${path} ${engines?.node}`)).toEqual([]);
 });
 
-// Users do not get our lock file. Yarn takes the newest version in a range, even if that version has dropped Node.js 20.
+// Users do not get our lock file. Yarn takes the newest version in a range, even if that version has dropped Node.js 26.
 test('only two runtime dependencies are not pinned to a version', () => {
   const ranges = installed.flatMap(([, entry]) =>
     Object.entries({ ...entry.dependencies, ...entry.optionalDependencies }),

@@ -3,7 +3,6 @@ import { subscribe } from 'node:diagnostics_channel';
 import type { IncomingMessage } from 'node:http';
 import type { Socket } from 'node:net';
 import { type ClientMessage, clientChannel } from '../../net/client-channel.ts';
-import { TLS_SOCKET_CHANNEL } from '../../net/node-socket.ts';
 import type { ConnectionContext } from '../../wire/connection-context.ts';
 
 /** With `console`, a browser has connected too, and the connections that sent no request may or may not be its own. */
@@ -18,11 +17,10 @@ export function watchForClients(): () => Usage {
   // The brokers of a cluster connect to each other. A socket that was reset at once has no port.
   const own = new Set<number | undefined>([undefined]);
   subscribe('net.server.socket', (message) => accepted.add((message as { socket: Socket }).socket.remotePort));
-  for (const name of ['net.client.socket', TLS_SOCKET_CHANNEL])
-    subscribe(name, (message) => {
-      const { socket } = message as { socket: Socket };
-      socket.once('connect', () => own.add(socket.localPort));
-    });
+  subscribe('net.client.socket', (message) => {
+    const { socket } = message as { socket: Socket };
+    socket.once('connect', () => own.add(socket.localPort));
+  });
 
   /** The User-Agent of each browser that has requested the console's page. */
   const browsers = new Set<string | undefined>();

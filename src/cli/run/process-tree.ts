@@ -2,7 +2,7 @@
 import { type ChildProcess, type SpawnOptions, spawn, spawnSync } from 'node:child_process';
 import type { EventEmitter } from 'node:events';
 import { readdirSync, readFileSync } from 'node:fs';
-import spawnCommand from 'cross-spawn';
+import { spawn as spawnCommand } from 'cross-spawn';
 import { systemRandom } from '../../base/system.ts';
 
 export const IS_WINDOWS = process.platform === 'win32';

@@ -44,7 +44,7 @@ export class ProvidedValues {
       .sort((a, b) => b.text.length - a.text.length);
     if (parts.length === 0) return message;
     let concealed = '';
-    for (let at = 0; at < message.length; ) {
+    for (let at = 0; at < message.length;) {
       const part = parts.find(
         ({ text }) =>
           message.slice(at, at + text.length).toUpperCase() === text &&

@@ -25,7 +25,7 @@ export interface ChunkOptions<Result> {
 export async function submitInChunks<Result>(options: ChunkOptions<Result>): Promise<Promise<Result>[]> {
   const { groupIds, offsetCountOf, submit, timeBudget } = options;
   const results: Promise<Result>[] = [];
-  for (let end = 0; end < groupIds.length; ) {
+  for (let end = 0; end < groupIds.length;) {
     if (timeBudget.isSpent()) await timeBudget.nextIteration();
     const start = end;
     for (let weight = 0; end < groupIds.length && weight < CHUNK_WEIGHT; end++)

@@ -56,7 +56,7 @@ function sorted(batches: readonly StateBatch[], from: Offset): readonly StateBat
 function overlay(left: readonly StateBatch[], right: readonly StateBatch[], from: Offset): StateBatch[] {
   const result: StateBatch[] = [];
   let next = from;
-  for (let l = 0, r = 0; ; ) {
+  for (let l = 0, r = 0; ;) {
     while (l < left.length && isEmptyFrom(left[l]!, next)) l++;
     while (r < right.length && isEmptyFrom(right[r]!, next)) r++;
     const a = left[l];

@@ -318,7 +318,7 @@ class CompactionRun {
     const handle = this.#fileSystem.open(path, 'read');
     try {
       let stepSize = this.#job.ioStepSize;
-      for (let from = 0; from < segment.sizeInBytes; ) {
+      for (let from = 0; from < segment.sizeInBytes;) {
         const to = Math.min(from + stepSize, segment.sizeInBytes);
         const batches: Buffer[] = [];
         const end = scanBatches(handle, from, to, (buffer, position) => {

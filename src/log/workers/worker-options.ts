@@ -12,7 +12,7 @@ import type { WorkerOptions } from 'node:worker_threads';
  */
 const YOUNG_GENERATION_SIZE_MB = 4;
 
-const KEPT_FLAG = /^--(preserve-symlinks(-main)?|(experimental-)?permission|allow-[a-z-]+)(=|$)/;
+const KEPT_FLAG = /^--(preserve-symlinks(-main)?|permission|allow-[a-z-]+)(=|$)/;
 const TAKES_PATH = /^--allow-fs-(read|write)$/;
 const HOOK_FLAG = /^(-r|--require|--import|--(experimental-)?loader)(=|$)/;
 /** Matches the loader files of Yarn Plug'n'Play. A thread needs them to load any package, including Ottla itself. */

@@ -40,7 +40,7 @@ export function firstElement(bytes: Buffer): DerElement {
 
 export function itemsOf(sequence: Field): DerElement[] {
   const items: DerElement[] = [];
-  for (let rest = expectTag(sequence, Tag.SEQUENCE).content; rest.length > 0; ) {
+  for (let rest = expectTag(sequence, Tag.SEQUENCE).content; rest.length > 0;) {
     if (items.length === ITEMS_MAX) throw new DerError(`an element has more than ${ITEMS_MAX} members`);
     const item = firstElement(rest);
     items.push(item);

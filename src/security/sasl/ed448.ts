@@ -1,5 +1,5 @@
 /** Verifies JWTs that are signed with Ed448 keys, which `jose` does not support. It still checks their claims. */
-import { createPublicKey, type JsonWebKey, KeyObject, verify } from 'node:crypto';
+import { createPublicKey, KeyObject, verify } from 'node:crypto';
 import {
   decodeProtectedHeader,
   errors,
@@ -35,7 +35,7 @@ export function ed448Key(jwks: readonly JWK[], { kid }: JWSHeaderParameters, tok
   const keys = jwks
     .filter((jwk) => jwk.crv === 'Ed448' && (kid === undefined || jwk.kid === kid))
     .filter(({ alg = 'EdDSA', use = 'sig', key_ops }) => alg === 'EdDSA' && use === 'sig' && key_ops?.length !== 0)
-    .map((jwk) => createPublicKey({ key: jwk as JsonWebKey, format: 'jwk' })); // the same format
+    .map((jwk) => createPublicKey({ key: jwk, format: 'jwk' }));
   if (keys[0] === undefined) throw new errors.JWKSNoMatchingKey();
   return keys.find((key) => hasSigned(key, token)) ?? keys[0];
 }

@@ -90,7 +90,7 @@ export function expectTag(element: DerElement | undefined, tag: number): DerElem
 export function childrenOf(element: DerElement | undefined, tag: number = Tag.SEQUENCE): DerElement[] {
   const { content } = expectTag(element, tag);
   const children: DerElement[] = [];
-  for (let offset = 0; offset < content.length; ) {
+  for (let offset = 0; offset < content.length;) {
     if (children.length === MAX_CHILDREN) throw new DerError('an element has too many members');
     const child = elementAt(content, offset, 0);
     children.push(child);

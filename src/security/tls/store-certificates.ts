@@ -44,7 +44,7 @@ function parseAll(texts: readonly string[]): X509Certificate[] {
 /** Repeatedly drops the certificates whose issuer is not among the rest. Only a cycle can remain. */
 function hasCycle(certificates: readonly X509Certificate[]): boolean {
   let rest = certificates.filter((certificate) => !certificate.checkIssued(certificate));
-  for (let count = Number.POSITIVE_INFINITY; rest.length < count; ) {
+  for (let count = Number.POSITIVE_INFINITY; rest.length < count;) {
     count = rest.length;
     const bySubject = new Map<string, X509Certificate[]>();
     for (const each of rest) bySubject.set(keyOf(each.subject), [...(bySubject.get(keyOf(each.subject)) ?? []), each]);

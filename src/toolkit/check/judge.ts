@@ -196,7 +196,7 @@ class Judge {
     const parkedUntilMs = this.#seen.nowMs + (isFinal ? parkedMs : 0);
     const isComplete: Condition = (seen) => this.#missing(seen).length === 0;
     // The wait begins again whenever a missing record has arrived during it.
-    for (let count = Infinity; !isComplete(this.#seen) && this.#missing().length < count; ) {
+    for (let count = Infinity; !isComplete(this.#seen) && this.#missing().length < count;) {
       count = this.#missing().length;
       const hasDrained = watchDetours(this.#seen.progress);
       const isOver = yield* this.#do({

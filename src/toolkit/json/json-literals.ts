@@ -29,7 +29,7 @@ export function* bytesOfLiteral(literal: Buffer): Steps<Buffer> {
   // No escape is shorter than its UTF-8.
   const bytes = Buffer.allocUnsafe(content.length);
   let length = 0;
-  for (let start = 0; start < content.length; ) {
+  for (let start = 0; start < content.length;) {
     if (start > 0) yield;
     const end = stepEnd(content, start);
     length += bytes.write(JSON.parse(`"${content.toString('utf8', start, end)}"`), length);
@@ -42,7 +42,7 @@ export function* textOfLiteral(literal: Buffer): Steps<string> {
   if (literal.length <= BYTES_PER_STEP) return JSON.parse(literal.toString());
   const bytes = yield* bytesOfLiteral(literal);
   let text = '';
-  for (let start = 0; start < bytes.length; ) {
+  for (let start = 0; start < bytes.length;) {
     yield;
     const end = characterStart(bytes, start + BYTES_PER_STEP);
     text += bytes.toString('utf8', start, end);

@@ -54,7 +54,7 @@ export function* writeString(text: string | Buffer, output: JsonOutput): Steps<v
 
 /** Writes text or valid UTF-8. No part that `convert` receives ends inside a character. */
 export function* writeText(text: string | Buffer, output: JsonOutput, convert = (part: string) => part): Steps<void> {
-  for (let start = 0; start < text.length; ) {
+  for (let start = 0; start < text.length;) {
     if (start > 0) yield;
     let end = start + BYTES_PER_STEP;
     if (typeof text !== 'string') end = characterStart(text, end);

@@ -80,7 +80,7 @@ export class ByteWindow {
 
   /** Reads `size` bytes, and passes them to `receive` in parts that are valid only during the call. Throws RecordError. */
   *read(size: number, receive?: Receiver): Steps<void> {
-    for (let left = size; left > 0; ) {
+    for (let left = size; left > 0;) {
       yield* this.fill(1);
       const taken = Math.min(left, this.available, WINDOW_SIZE);
       if (taken === 0) throw invalidRecord('the record is truncated');

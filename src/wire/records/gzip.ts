@@ -125,7 +125,7 @@ export function* gzipChunks(source: Buffer): Chunks {
   pako.zlibInflateInit2(stream, WINDOW_BITS);
   stream.input = source;
   stream.output = output;
-  for (let isEnded = false; !isEnded; ) {
+  for (let isEnded = false; !isEnded;) {
     stream.avail_in = Math.min(CHUNK_INPUT_SIZE, source.length - stream.next_in);
     stream.next_out = 0;
     stream.avail_out = output.length;

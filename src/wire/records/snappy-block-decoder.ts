@@ -52,7 +52,7 @@ class BlockDecoder {
     const mask = window.length - 1;
     const start = this.written % window.length;
     const end = start + Math.min(CHUNK_SIZE, this.#size - this.written);
-    for (let to = start; to < end; ) {
+    for (let to = start; to < end;) {
       if (this.#left === 0) this.#readElement();
       const length = Math.min(this.#left, end - to);
       const distance = this.#distance;

@@ -72,7 +72,7 @@ export function decompressSnappy(source: Buffer, maxSize: number, limitsParts: b
   let target = reusedOutput();
   let written = 0;
   let count = 0;
-  for (let position = 0; hasPart(source, position); ) {
+  for (let position = 0; hasPart(source, position);) {
     if (limitsParts && ++count > CHUNKS_MAX) {
       throw new RecordError('too-large', `The snappy data has more than ${CHUNKS_MAX} chunks`);
     }
@@ -91,7 +91,7 @@ export function* snappyChunks(source: Buffer): Chunks {
   // Small blocks are combined into one chunk, so that the caller does not yield after each.
   let small: Buffer[] = [];
   let inputEnd = CHUNK_INPUT_SIZE;
-  for (let position = 0; hasPart(source, position); ) {
+  for (let position = 0; hasPart(source, position);) {
     const block = blockAt(source, position);
     position += partSize(block);
     const isSmall = block !== null && block.length < CHUNK_INPUT_SIZE;

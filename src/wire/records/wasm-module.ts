@@ -16,19 +16,6 @@ export function compileWasm(require: NodeJS.Require, specifier: string): (import
   return (imports) => new WebAssembly.Instance(module, imports);
 }
 
-/** Emscripten's loader holds one instance. An application that initialized it too would replace the broker's heap. */
-export function requireOwnCopy(require: NodeJS.Require, specifier: string): unknown {
-  const path = require.resolve(specifier);
-  const shared = require.cache[path];
-  delete require.cache[path];
-  try {
-    return require(path);
-  } finally {
-    if (shared === undefined) delete require.cache[path];
-    else require.cache[path] = shared;
-  }
-}
-
 /** Like `compileWasm`, for a JavaScript file that contains the module as a base64 string. */
 export function compileEmbeddedWasm(require: NodeJS.Require, specifier: string): (imports: object) => WasmInstance {
   const text = readFile(require, require.resolve(specifier)).toString();

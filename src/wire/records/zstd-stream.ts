@@ -1,7 +1,7 @@
 /**
  * Decompresses large zstd batches with libzstd's streaming decoder, from the WebAssembly module of `zstddec`. Node's own
- * decoder can stream only asynchronously, and Node.js 20 has none. The module is called directly, because the package's
- * API loads asynchronously and does not report corrupt data.
+ * decoder can stream only asynchronously. The module is called directly, because the package's API loads asynchronously
+ * and does not report corrupt data.
  *
  * The decoder keeps the window that a frame declares. Like Apache Kafka's, it rejects a window above 128 MiB.
  */
@@ -98,7 +98,7 @@ class Decoder {
     const output = this.#output;
     try {
       let isInFrame = false;
-      for (let position = 0; position < source.length || isInFrame; ) {
+      for (let position = 0; position < source.length || isInFrame;) {
         const size = source.copy(this.#heap, input + DESCRIPTOR_SIZE, position, position + CHUNK_INPUT_SIZE);
         this.#rewind(input, size);
         this.#rewind(output, CHUNK_SIZE);

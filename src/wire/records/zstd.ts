@@ -1,16 +1,13 @@
 import { errorMessage } from '../../base/error-text.ts';
-import { loadPackage } from '../../base/packages.ts';
-import { requireFrom } from '../../base/require.ts';
 import type { PieceCompressor } from './codec-types.ts';
 import { RecordError } from './record-error.ts';
-import { markReused, owned, REUSED_SIZE } from './reused-memory.ts';
-import { compileWasm, requireOwnCopy } from './wasm-module.ts';
+import { owned, REUSED_SIZE } from './reused-memory.ts';
 import { decompressFrameNatively } from './zstd-native.ts';
 
 /**
  * The zstd codec. Before a frame is decompressed, its block headers are read to compute an upper bound on its
  * decompressed size. If that bound is small, zstd-native.ts decompresses the frame. Everything else uses Node's built-in
- * zstd from 22.15 on, and otherwise a WebAssembly build that is loaded on first use. Both can limit their output.
+ * zstd, which can limit its output.
  *
  *     frame: magic 0xFD2FB528 | descriptor | [window] | [dictionary id] | [content size] | blocks | [checksum 4]
  *     block: 3 bytes LE: last (1 bit), type (2), size (21) | bytes; type: 0 raw, 1 one byte repeated, 2 compressed
@@ -25,7 +22,6 @@ const SINGLE_SEGMENT = 0x20;
 const WINDOW_POSITION = 5;
 /** The descriptor of the largest window that libzstd's streaming decoder accepts, 128 MiB. */
 const WINDOW_DESCRIPTOR_MAX = 17 << 3;
-const DST_SIZE_TOO_SMALL = -70;
 /** The smallest output buffer that Node's zlib module accepts. */
 const CHUNK_SIZE_MIN = 64;
 /** Limits the output buffer to this multiple of the frame size, because a tiny frame can have a huge upper bound. */
@@ -34,16 +30,13 @@ const CHUNK_RATIO_MAX = 64;
 const FRAMES_MAX = 8;
 const BLOCKS_MAX = 1024;
 
-interface Zstd {
-  compress(source: Buffer, level: number): Buffer;
-  /** `frame` must be exactly one frame. `sizeMax` limits the result, which may be in reused memory. */
-  decompress(frame: Buffer, sizeMax: number, blocksSizeMax: number): Buffer;
-}
-let loaded: Zstd | undefined;
+/** A start does not pay for loading this module. */
+const zlib = () => process.getBuiltinModule('node:zlib');
 
 export function compressZstd(source: Buffer, level: number): Buffer {
-  loaded ??= load();
-  return loaded.compress(source, Math.min(level, levelMax(source.length)));
+  const { zstdCompressSync, constants } = zlib();
+  const params = { [constants.ZSTD_c_compressionLevel]: Math.min(level, levelMax(source.length)) };
+  return zstdCompressSync(source, { params });
 }
 
 /** A frame is compressed in one call, which would block the event loop for seconds at a high level. */
@@ -53,9 +46,9 @@ function levelMax(size: number): number {
   return size <= 4 * 1024 * 1024 ? 3 : 1;
 }
 
-/** Writes one frame per piece, because none of the libraries can continue a frame in a later call. */
+/** Writes one frame per piece, because Node's synchronous API cannot continue a frame in a later call. */
 export function zstdPieceCompressor(level: number): PieceCompressor {
-  return { compress: (piece) => Buffer.from(compressZstd(piece, level)), end: () => Buffer.alloc(0) };
+  return { compress: (piece) => compressZstd(piece, level), end: () => Buffer.alloc(0) };
 }
 
 /** The result may be in reused memory. */
@@ -86,19 +79,17 @@ export function decompressZstd(source: Buffer, maxSize: number, limitsParts: boo
 }
 
 function decompressFrame(bytes: Buffer, frame: Frame, limit: number, maxSize: number): Buffer {
-  loaded ??= load();
+  // Node rejects a limit of zero.
+  const maxOutputLength = Math.max(1, limit);
+  // With a buffer of this size, the output usually needs no concatenation.
+  const chunkSize = Math.max(CHUNK_SIZE_MIN, Math.min(limit + 1, bytes.length * CHUNK_RATIO_MAX, REUSED_SIZE));
   try {
-    return loaded.decompress(bytes, limit, frame.blocksSizeMax);
+    return zlib().zstdDecompressSync(withSmallWindow(bytes, frame.blocksSizeMax), { maxOutputLength, chunkSize });
   } catch (error) {
-    if (error instanceof OutputTooSmall)
+    if ((error as NodeJS.ErrnoException).code === 'ERR_BUFFER_TOO_LARGE')
       throw frame.sizeMax > limit ? tooLarge(maxSize) : corrupt('the content is longer than the frame header declares');
     throw corrupt(errorMessage(error));
   }
-}
-
-/** Thrown when the decompressed data does not fit in the given size. */
-class OutputTooSmall extends Error {
-  override name = 'OutputTooSmall';
 }
 
 interface Frame {
@@ -136,7 +127,7 @@ function readFrame(source: Buffer, start: number, blocksMax: number): Frame {
   let sizeMin = 0;
   let sizeMax = 0;
   let blockCount = 0;
-  for (let last = false; !last; ) {
+  for (let last = false; !last;) {
     if (++blockCount > blocksMax) throw tooManyParts();
     const header = integer(source, position, 3);
     position += 3;
@@ -191,97 +182,6 @@ export function withSmallWindow(frame: Buffer, blocksSizeMax: number): Buffer {
   const copy = Buffer.from(frame);
   copy[WINDOW_POSITION] = needed;
   return copy;
-}
-
-function load(): Zstd {
-  // The type definitions for Node 20 lack the zstd functions.
-  const native = process.getBuiltinModule('node:zlib') as unknown as Partial<NativeZlib>;
-  const { zstdCompressSync, zstdDecompressSync, constants } = native;
-  if (zstdCompressSync !== undefined && zstdDecompressSync !== undefined && constants !== undefined) {
-    const levelParameter = constants.ZSTD_c_compressionLevel;
-    return {
-      compress: (source, level) => zstdCompressSync(source, { params: { [levelParameter]: level } }),
-      decompress: (frame, sizeMax, blocksSizeMax) => {
-        try {
-          // Node rejects a limit of zero.
-          const maxOutputLength = Math.max(1, sizeMax);
-          // With a buffer of this size, the output usually needs no concatenation.
-          const wanted = Math.min(sizeMax + 1, frame.length * CHUNK_RATIO_MAX, REUSED_SIZE);
-          const chunkSize = Math.max(CHUNK_SIZE_MIN, wanted);
-          return zstdDecompressSync(withSmallWindow(frame, blocksSizeMax), { maxOutputLength, chunkSize });
-        } catch (error) {
-          if ((error as { code?: unknown }).code === 'ERR_BUFFER_TOO_LARGE') throw new OutputTooSmall();
-          throw error;
-        }
-      },
-    };
-  }
-  return loadPackage(
-    { name: '@bokuweb/zstd-wasm', consequence: 'zstd batches cannot be compressed or decompressed' },
-    loadWasm,
-  );
-}
-
-interface NativeZlib {
-  zstdCompressSync(source: Buffer, options: { params: { [parameter: number]: number } }): Buffer;
-  zstdDecompressSync(source: Buffer, options: { maxOutputLength: number; chunkSize: number }): Buffer;
-  constants: { ZSTD_c_compressionLevel: number };
-}
-
-/**
- * The parts of the package's Emscripten module that Ottla calls directly. The package's own API cannot initialize
- * synchronously or enforce an output limit.
- */
-interface WasmModule {
-  instantiateWasm: (imports: object, receive: (instance: object) => object) => object;
-  init(): void;
-  HEAPU8: Uint8Array;
-  _malloc(size: number): number;
-  _free(pointer: number): void;
-  _ZSTD_compressBound(size: number): number;
-  _ZSTD_compress(target: number, targetSize: number, source: number, sourceSize: number, level: number): number;
-  _ZSTD_decompress(target: number, targetSize: number, source: number, sourceSize: number): number;
-}
-
-function loadWasm(): Zstd {
-  // The package exports only its entry point, so its other files are resolved relative to the entry point.
-  const require = requireFrom(requireFrom(import.meta.url).resolve('@bokuweb/zstd-wasm'));
-  const { Module: wasm } = requireOwnCopy(require, './zstd.js') as { Module: WasmModule };
-  const instantiate = compileWasm(require, './zstd.wasm');
-  wasm.instantiateWasm = (imports, receive) => receive(instantiate(imports));
-  wasm.init();
-
-  const reusedTarget = wasm._malloc(REUSED_SIZE);
-
-  /** The result may be in reused memory. */
-  const run = (source: Buffer, targetSize: number, action: (target: number, from: number) => number): Buffer => {
-    const isReused = targetSize <= REUSED_SIZE;
-    const from = wasm._malloc(source.length);
-    const target = isReused ? reusedTarget : wasm._malloc(targetSize);
-    try {
-      if (from === 0 || target === 0) throw new Error('out of memory');
-      wasm.HEAPU8.set(source, from);
-      const size = action(target, from);
-      if (size === DST_SIZE_TOO_SMALL) throw new OutputTooSmall();
-      // The library reports an error as a small negative size.
-      if (size < 0) throw new Error(`zstd error ${-size}`);
-      const result = Buffer.from(wasm.HEAPU8.buffer, target, size);
-      return isReused ? markReused(result) : Buffer.from(result);
-    } finally {
-      if (!isReused) wasm._free(target);
-      wasm._free(from);
-    }
-  };
-  return {
-    compress: (source, level) => {
-      const bound = wasm._ZSTD_compressBound(source.length);
-      return owned(
-        run(source, bound, (target, from) => wasm._ZSTD_compress(target, bound, from, source.length, level)),
-      );
-    },
-    decompress: (frame, sizeMax) =>
-      run(frame, sizeMax, (target, from) => wasm._ZSTD_decompress(target, sizeMax, from, frame.length)),
-  };
 }
 
 function corrupt(reason: string): RecordError {

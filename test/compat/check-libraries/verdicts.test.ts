@@ -1,4 +1,4 @@
-// Checks one lossy and one safe service of each library. scripts/check-matrix.js checks all of them.
+// Checks one lossy and one safe service of each library. matrix.ts checks all of them.
 import { describe, test, vi } from 'vitest';
 import { REMEDIES } from '../../../src/toolkit/control-api/advice/remedies.ts';
 import { suiteTitle, toolsOf } from '../../support/toolchain.ts';

@@ -1,10 +1,10 @@
+import { Admin } from '@platformatic/kafka';
 import kafkajs, { type KafkaConfig } from 'kafkajs';
 import type { Page } from 'playwright-core';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { connect } from '../../../src/index.ts';
 import { TESTKIT_CLIENT_ID } from '../../../src/toolkit/control-api/link/linked-cluster.ts';
 import { browser, expectTexts, openConsole, rowsOf, screenshots } from '../../support/clients/browser.ts';
-import { platformatic } from '../../support/clients/platformatic.ts';
 import { startTestkit } from '../../support/clusters/front-ends.ts';
 import { suiteTitle } from '../../support/toolchain.ts';
 
@@ -42,7 +42,7 @@ describe.skipIf(browser.kind === 'missing')(suiteTitle('the view of clients and 
 
     const producer = await producerOf(kafka, { clientId: 'checkout' });
     const consumer = clientOf(kafka, { clientId: HOSTILE }).consumer({ groupId: HOSTILE, maxWaitTimeInMs: 100 });
-    const admin = new platformatic.Admin({
+    const admin = new Admin({
       clientId: 'dashboard',
       bootstrapBrokers: kafka.bootstrapServers.split(','),
     });

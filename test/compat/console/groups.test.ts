@@ -1,3 +1,4 @@
+import { Consumer } from '@platformatic/kafka';
 import { Kafka, logLevel } from 'kafkajs';
 import type { Page } from 'playwright-core';
 import { describe, expect, onTestFinished, test } from 'vitest';
@@ -5,7 +6,6 @@ import type { FindCoordinatorResponse } from '../../../src/wire/schema/find-coor
 import type { JoinGroupResponse } from '../../../src/wire/schema/join-group.ts';
 import { ALLOW, askAt, GROUP, LITERAL, TOPIC } from '../../support/clients/acls.ts';
 import { browser, expectTexts, openConsole, rowsOf, screenshots } from '../../support/clients/browser.ts';
-import { platformatic } from '../../support/clients/platformatic.ts';
 import { startTestkit } from '../../support/clusters/front-ends.ts';
 import { suiteTitle } from '../../support/toolchain.ts';
 
@@ -45,7 +45,7 @@ async function classicMember(bootstrapServers: string, groupId: string, clientId
 
 async function modernMember(bootstrapServers: string, groupId: string): Promise<void> {
   const bootstrapBrokers = bootstrapServers.split(',');
-  const consumer = new platformatic.Consumer({
+  const consumer = new Consumer({
     bootstrapBrokers,
     groupId,
     clientId: 'shipper',

@@ -1,10 +1,10 @@
 import { readFile } from 'node:fs/promises';
+import { Producer } from '@platformatic/kafka';
 import kafkajs from 'kafkajs';
 import type { Page } from 'playwright-core';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { LIVE_ENTRIES_MAX, PAGE_SIZE } from '../../../src/toolkit/console/records/feed.ts';
 import { browser, expectTexts, openConsole, rowsOf, screenshots } from '../../support/clients/browser.ts';
-import { platformatic } from '../../support/clients/platformatic.ts';
 import { asAdmin, securedClient } from '../../support/clients/secured-client.ts';
 import { startTestkit } from '../../support/clusters/front-ends.ts';
 import { suiteTitle } from '../../support/toolchain.ts';
@@ -171,7 +171,7 @@ describe.skipIf(browser.kind === 'missing')(suiteTitle("the console's records", 
     await page.locator('h1').hover();
     await page.getByText('This topic has no records').waitFor();
 
-    const flooder = new platformatic.Producer({ clientId: 'flood', bootstrapBrokers: [kafka.bootstrapServers] });
+    const flooder = new Producer({ clientId: 'flood', bootstrapBrokers: [kafka.bootstrapServers] });
     onTestFinished(() => flooder.close());
     let skippedInAll = 0;
     for (let burst = 1; burst <= 5; burst++) {

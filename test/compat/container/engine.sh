@@ -2,7 +2,7 @@
 # A container engine for a Debian machine that has no Docker and can pull no image. It needs root and micromamba.
 #   engine.sh install             installs Podman with apt, and everything else in $OTTLA_ENGINE_DIR (~/.cache/ottla-engine)
 #   engine.sh is-installed        reports through its exit code whether this user can run the engine
-#   engine.sh build FOLDER TAG…   builds FOLDER's Dockerfile, on a local stand-in for node:24-slim
+#   engine.sh build FOLDER TAG…   builds FOLDER's Dockerfile, on a local stand-in for node:26-slim
 #   engine.sh run COMMAND…        runs COMMAND in a network namespace of its own, in which podman, docker-compose and Testcontainers work
 set -euo pipefail
 state=${OTTLA_ENGINE_DIR:-$HOME/.cache/ottla-engine}
@@ -30,14 +30,14 @@ CONF
   micromamba create -q -y -p "$state/conda/compose" -c conda-forge docker-compose
   ln -sf "$(find "$state/conda/compose" -type f -name docker-compose -print -quit)" "$state/bin/"
 
-  # Like node:24-slim, the stand-in is a minimal Debian with Node.js and the user `node`.
+  # Like node:26-slim, the stand-in is a minimal Debian with Node.js and the user `node`.
   debootstrap --variant=minbase bookworm "$state/base"
-  micromamba create -q -y -p "$state/conda/node" --relocate-prefix /opt/node -c conda-forge nodejs=24
+  micromamba create -q -y -p "$state/conda/node" --relocate-prefix /opt/node -c conda-forge nodejs=26
   cp -a "$state/conda/node" "$state/base/opt/node"
   ln -s /opt/node/bin/{node,npm,npx} "$state/base/usr/local/bin/"
   chroot "$state/base" useradd -m -u 1000 node
   tar -C "$state/base" --exclude='*.deb' -c . |
-    podman import -q --change 'ENV PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin' - docker.io/library/node:24-slim
+    podman import -q --change 'ENV PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin' - docker.io/library/node:26-slim
   touch "$state/installed"
 }
 

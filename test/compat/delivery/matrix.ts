@@ -1,4 +1,4 @@
-// Runs every case with every client for many seeds. scripts/chaos-matrix.js starts it.
+// Runs every case with every client for many seeds against the built broker, and prints a table. See --help.
 import { existsSync, mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { Command as Cli, InvalidArgumentError, Option } from 'commander';
@@ -21,7 +21,7 @@ function count(text: string): number {
 }
 
 const variants = [...new Set(CASES.map(({ variant }) => variant))];
-const options = new Cli('node scripts/chaos-matrix.js')
+const options = new Cli('node test/compat/delivery/matrix.ts')
   .addOption(new Option('--clients <names...>').choices(CLIENTS).default(CLIENTS, 'all'))
   .addOption(new Option('--variants <names...>').choices(variants).default(variants, 'all'))
   .option('--seeds <count>', 'seeds per case (default: 10 per bug, 50 per correct variant)', count)

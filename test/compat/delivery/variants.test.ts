@@ -1,4 +1,4 @@
-// A few seeds of the matrix that scripts/chaos-matrix.js runs in full.
+// A few seeds of the cases that matrix.ts runs in full.
 import { describe, test } from 'vitest';
 import { suiteTitle, toolsOf } from '../../support/toolchain.ts';
 import { casesOf, isAsExpected } from './cases.ts';

@@ -4,7 +4,6 @@
 
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { platformaticFolder } from '../../support/clients/platformatic.ts';
 import { repositoryPath, runOrThrow, startProcess } from '../../support/processes.ts';
 import {
   cached,
@@ -48,7 +47,7 @@ export async function prepareCommands(): Promise<Toolchain<Commands>> {
   });
   const tools: Commands = {
     kafkajs: [process.execPath, 'programs.mjs', repositoryPath, 'kafkajs'],
-    platformatic: [process.execPath, 'programs.mjs', platformaticFolder, '@platformatic/kafka'],
+    platformatic: [process.execPath, 'programs.mjs', repositoryPath, '@platformatic/kafka'],
     librdkafka: [python.tools.python, 'programs.py', 'librdkafka'],
     aiokafka: [python.tools.python, 'programs.py', 'aiokafka'],
     java: ['java', ...javaArguments({ classPath }, '256m', 'Programs', [], `${classes}:`)],

@@ -27,7 +27,7 @@ describe.skipIf(namespaces.kind === 'missing')(suiteTitle("a contributor's machi
     ]),
   );
 
-  test('passes the tests of advertised hosts on Node.js 24.18', async () =>
+  test('passes the tests of advertised hosts on Node.js 26.5', async () =>
     expectPass([ADVERTISED_HOST], { node: await nodeWithIpv6Bug() }));
 
   // The README installs packages, so it needs the host's network.

@@ -1,7 +1,6 @@
 // Each client writes and reads at localhost:9092 on a contributor's machine, which has a network of its own.
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
-import { platformaticFolder } from '../../support/clients/platformatic.ts';
 import { ottlaMainPath } from '../../support/clusters/brokers.ts';
 import { repositoryPath, runOrThrow, temporaryFolder } from '../../support/processes.ts';
 import { cached, javaArguments, prepareNamespaces, suiteTitle, toolsOf } from '../../support/toolchain.ts';
@@ -73,7 +72,7 @@ function commandsOf(flags: string, topic: string, { node, python }): Record<stri
     aiokafka: program(python, 'round_trip.py', 'aiokafka', protocol),
     'confluent-kafka': program(python, 'round_trip.py', 'confluent_kafka', protocol),
     kafkajs: program(node, 'round-trip.mjs', repositoryPath, 'kafkajs'),
-    platformatic: program(node, 'round-trip.mjs', platformaticFolder, '@platformatic/kafka'),
+    platformatic: program(node, 'round-trip.mjs', repositoryPath, '@platformatic/kafka'),
     ottla: [ottla('produce', topic, topic), ottla('consume', topic, '--until-end')],
   };
 }

@@ -61,7 +61,7 @@ describe.skipIf(kcat.kind === 'missing').each(RUNTIMES)(suiteTitle('$name', kcat
     const spec = `${runtime.name}@${runtime.version}`;
     const folder = await cached(runtime.name, [spec], async (path) => void (await npmInstall(path, spec)));
     binary = join(folder, 'node_modules', runtime.binary);
-    await npmInstall(project.path, tarball, 'vitest@4');
+    await npmInstall(project.path, tarball, 'vitest@5');
   }, 900_000);
   afterAll(() => project.remove());
 

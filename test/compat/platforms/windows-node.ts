@@ -29,7 +29,7 @@ export async function startWindows(programs: string) {
     npm_config_fund: 'false',
     npm_config_update_notifier: 'false',
     npm_config_yes: 'false',
-    // kafkajs causes this warning on Node.js 24, as the tutorial says.
+    // kafkajs causes this warning, as the tutorial says.
     NODE_OPTIONS: '--disable-warning=TimeoutNegativeWarning',
   };
   const shell = wine.shell(variables);

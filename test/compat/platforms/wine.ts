@@ -1,5 +1,5 @@
 // Wine 10 from Debian 13, unpacked into .cache/ with its own C library, so that it also runs on Debian 12. That release's
-// Wine 8 cannot start Node.js 24.
+// Wine 8 cannot start Node.js.
 import { existsSync, mkdirSync, readFileSync, realpathSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { cachePath, type RunningProcess, runOrThrow, startProcess, temporaryFolder } from '../../support/processes.ts';

@@ -6,6 +6,7 @@ import { useOwnBuild } from '../../../.ci/own-build.js';
 import { repositoryPath, runOrThrow, temporaryFolder } from '../../support/processes.ts';
 
 const TIMEOUT_MS = 300_000;
+const INSTALL = 'npm install --ignore-scripts --prefer-offline --no-audit --no-fund';
 const inherited = Object.entries(process.env).filter(
   ([name]) => !/^(npm_config_local_prefix$|VITEST|OTTLA_|KAFKA_)/.test(name),
 );
@@ -30,8 +31,10 @@ beforeAll(async () => {
     for (const name of readdirSync(join(import.meta.dirname, 'cases'))) {
       cpSync(join(import.meta.dirname, 'cases', name), join(pathOf(runner), 'cases', name.replace('.case.', '.spec.')));
     }
-    await runIn(runner, 'npm install --ignore-scripts --prefer-offline --no-audit --no-fund');
+    await runIn(runner, INSTALL);
   }
+  cpSync(pathOf('vitest'), pathOf('vitest-4'), { recursive: true, verbatimSymlinks: true });
+  await runIn('vitest-4', `${INSTALL} vitest@4`);
 }, TIMEOUT_MS);
 afterAll(() => folder.remove());
 
@@ -56,6 +59,7 @@ describe('the fixtures in the packed package', { timeout: TIMEOUT_MS }, () => {
     ['vitest', '--pool=forks', 15],
     ['vitest', '--pool=threads --no-isolate', 15],
     ['vitest', '--pool=vmThreads', 15],
+    ['vitest-4', '--pool=forks', 15],
     ['jest', '--detectOpenHandles --injectGlobals=false', 12],
   ])('%s %s resets, recovers, reports and cleans up', async (runner, flags, passed) => {
     const file = join(pathOf(runner), 'results.json');

@@ -339,18 +339,14 @@ const found: Step[] = [
 
 test('a compacted log has the same last values as the uncompacted one, after any history', async () => {
   await fc.assert(
-    fc.asyncProperty(
-      fc.array(step, { minLength: 10, maxLength: 40 }),
-      fc.constantFrom(4, 6, 1000),
-      async (steps, slots) => {
-        const modelled = new Modelled(slots);
-        await modelled.open();
-        for (const taken of steps) await modelled.apply(taken);
-        modelled.log.roll();
-        await modelled.apply({ kind: 'clean-and-crash' });
-        modelled.directory.abandon();
-      },
-    ),
+    fc.property(fc.array(step, { minLength: 10, maxLength: 40 }), fc.constantFrom(4, 6, 1000), async (steps, slots) => {
+      const modelled = new Modelled(slots);
+      await modelled.open();
+      for (const taken of steps) await modelled.apply(taken);
+      modelled.log.roll();
+      await modelled.apply({ kind: 'clean-and-crash' });
+      modelled.directory.abandon();
+    }),
     { numRuns: Number(process.env['COMPACTION_RUNS'] ?? 20), examples: [[found, 4]] },
   );
 });

@@ -123,7 +123,7 @@ describe('bad input', () => {
     let correlationId = 0;
     const runs = async (numRuns: number): Promise<void> => {
       await fc.assert(
-        fc.asyncProperty(stream, async (parts) => {
+        fc.property(stream, async (parts) => {
           const client = await RawClient.connect(port);
           client.socket.end(Buffer.concat(parts));
           client.socket.resume();

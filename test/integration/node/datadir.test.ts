@@ -75,7 +75,7 @@ const base64 = (bytes: Buffer | null) => (bytes === null ? null : bytes.toString
 /** Reads batch by batch as a consumer does, and skips the aborted transactions that the response lists. */
 async function consume(ask: Ask, { topic, partition, logStartOffset }: ExpectedPartition, isolationLevel: number) {
   const records: object[] = [];
-  for (let offset = logStartOffset; ; ) {
+  for (let offset = logStartOffset; ;) {
     const answer = await ask<FetchResponse>('Fetch', 12, {
       ...{ replicaId: -1, maxWaitMs: 0, minBytes: 0, maxBytes: 50_000_000, isolationLevel, sessionId: 0 },
       ...{ sessionEpoch: -1, forgottenTopicsData: [], rackId: '' },

@@ -1,7 +1,6 @@
 // The built CLI in a folder where none of the packages that it loads on demand can be found.
 import { cpSync } from 'node:fs';
 import { join } from 'node:path';
-import zlib from 'node:zlib';
 import { afterAll, beforeAll, expect, test, vi } from 'vitest';
 import { Broker } from '../../../src/index.ts';
 import { errorName } from '../../../src/wire/errors.ts';
@@ -80,10 +79,8 @@ test('without snappy only the partition with a snappy batch fails, and the respo
   await expectLogLine('error', 'snappy');
 });
 
-test('zstd needs its package only where Node.js has no zstd of its own', async () => {
-  const isBuiltIn = 'zstdCompressSync' in zlib;
-  expect((await produce('orders', ['zstd'])).map(errorOf)).toEqual([isBuiltIn ? 'NONE' : 'UNKNOWN_SERVER_ERROR']);
-  if (!isBuiltIn) await expectLogLine('error', '@bokuweb/zstd-wasm');
+test('without the zstd addon the broker accepts zstd batches', async () => {
+  expect((await produce('orders', ['zstd'])).map(errorOf)).toEqual(['NONE']);
 });
 
 test('without re2js a valid expression is not reported as invalid', async () => {
@@ -119,11 +116,11 @@ test('without the LZ4 library the broker accepts lz4 batches and warns', async (
   await expectLogLine('warn', '@foxglove/wasm-lz4');
 });
 
-test('without prom-client a start with metrics fails with a message instead of a stack', async () => {
+test('without the Prometheus client a start with metrics fails with a message instead of a stack', async () => {
   const args = [cli, '--ephemeral', '--port', '0', '--metrics-port', '0'];
   const { exitCode, stderr } = await run(process.execPath, args, { env: {} });
   expect(exitCode).toBe(1);
-  expect(stderr).toMatch(/^ottla: .*"prom-client" cannot be loaded.*npm install.*\n$/);
+  expect(stderr).toMatch(/^ottla: .*"@prometheus-io\/client" cannot be loaded.*npm install.*\n$/);
 });
 
 test('a timestamp search in a stored snappy batch fails without taking the log directory offline', async () => {

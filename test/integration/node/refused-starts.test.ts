@@ -8,9 +8,6 @@ import { freePortRow, repositoryPath, run, temporaryFolder } from '../../support
 const bundle = join(repositoryPath, 'dist/bundle');
 const cli = join(bundle, 'main.cjs');
 const STACK_FRAME = /\bat .*:\d+:\d+/;
-const PERMISSION_MODEL = process.allowedNodeEnvironmentFlags.has('--permission')
-  ? '--permission'
-  : '--experimental-permission';
 
 const failure = (code: string, syscall: string): string =>
   `Object.assign(new Error('${code}: ${syscall}'), { code: '${code}', syscall: '${syscall}' })`;
@@ -82,7 +79,7 @@ test.each([
 });
 
 test("the command names the flag that Node's permission model lacks", async () => {
-  const { exitCode, stderr } = await refused('', [PERMISSION_MODEL, '--allow-fs-read=*', cli, '--port', '0']);
+  const { exitCode, stderr } = await refused('', ['--permission', '--allow-fs-read=*', cli, '--port', '0']);
   expect(stderr).toMatch(/permission model.*--allow-/);
   expect(exitCode).toBe(1);
 });

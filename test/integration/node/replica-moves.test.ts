@@ -30,7 +30,7 @@ interface FetchAnswer {
 /** Returns the base offsets of all batches that a consumer gets. */
 async function consumed({ ask }: StartedNode, partition: number): Promise<number[]> {
   const found: number[] = [];
-  for (let offset = 0; ; ) {
+  for (let offset = 0; ;) {
     const partitions = [{ partition, fetchOffset: offset, partitionMaxBytes: 1 << 20 }];
     const topics = [{ topic: 't', partitions }];
     const fetched = await ask<FetchAnswer>('Fetch', 12, { maxBytes: 1 << 20, sessionEpoch: -1, topics });

@@ -25,7 +25,7 @@ const summaryOf = (records, magic = 1) =>
     magic === 0 ? -1 : timestamp,
   ]);
 
-test('any message set keeps its content and codec, and gets consecutive offsets', () => {
+test('any message set keeps its content and codec, and gets consecutive offsets', async () => {
   const property = fc.property(sets, ({ magic, codec, messages }) => {
     const batch = up(messageSetOf(magic, codec, messages));
     ensureValidBatch(batch, 0);
@@ -33,10 +33,10 @@ test('any message set keeps its content and codec, and gets consecutive offsets'
     const expected = messages.map((message, offset) => ({ ...message, offset }));
     expect(summaryOf(readRecords(batch))).toEqual(summaryOf(expected, magic));
   });
-  fc.assert(property, { numRuns: 300 });
+  await fc.assert(property, { numRuns: 300 });
 });
 
-test('any batch keeps its content and its compacted gaps', () => {
+test('any batch keeps its content and its compacted gaps', async () => {
   const property = fc.property(sets, fc.constantFrom(0, 2 ** 40), ({ magic, codec, messages }, baseOffset) => {
     let offset = baseOffset - 1;
     const records = messages.map((message) => {
@@ -46,7 +46,7 @@ test('any batch keeps its content and its compacted gaps', () => {
     const batch = buildBatch({ nowMs: 0, baseOffset, compressionType: codec, records });
     expect(summaryOf(messagesOf(magic, down([batch], { magic }).messages))).toEqual(summaryOf(records, magic));
   });
-  fc.assert(property, { numRuns: 300 });
+  await fc.assert(property, { numRuns: 300 });
 });
 
 /** Most edits hit the first bytes, where the lengths are. */
@@ -73,7 +73,7 @@ const layers = {
   },
 };
 
-test.each(Object.keys(layers))('damage to the %s gives a RecordError or a valid batch', (layer) => {
+test.each(Object.keys(layers))('damage to the %s gives a RecordError or a valid batch', async (layer) => {
   const outcomes = new Set<string>();
   const property = fc.property(sets, damages, (set, damage) => {
     let batch: Buffer | null;
@@ -89,6 +89,6 @@ test.each(Object.keys(layers))('damage to the %s gives a RecordError or a valid 
     ensureValidBatch(batch, 0);
     expect(readRecords(batch).length).toBeGreaterThan(0);
   });
-  fc.assert(property, { numRuns: 1000 });
+  await fc.assert(property, { numRuns: 1000 });
   expect(outcomes.size).toBe(2);
 });

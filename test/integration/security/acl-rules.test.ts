@@ -75,7 +75,7 @@ const anyAcl: fc.Arbitrary<AclBinding> = fc.record({
 });
 
 describe('the authorizer', () => {
-  test('decides like a scan of all ACLs while they are created and deleted', () => {
+  test('decides like a scan of all ACLs while they are created and deleted', async () => {
     const change = fc.tuple(fc.nat(11), fc.option(anyAcl, { nil: undefined, freq: 4 }));
     const history = fc.array(fc.array(change, { minLength: 1, maxLength: 6 }), { minLength: 2, maxLength: 6 });
     // Every pattern has a name here that it matches and that no longer pattern does.
@@ -119,7 +119,7 @@ describe('the authorizer', () => {
         expect(actual.join()).toBe(expected.join());
       }
     });
-    fc.assert(property, { seed: 26, numRuns: 120 });
+    await fc.assert(property, { seed: 26, numRuns: 120 });
   });
 
   test.each([
@@ -219,7 +219,7 @@ test.each([
   ['64:ff9b::10.1.2.3', '64:ff9b:0:0:0:0:a01:203'],
 ])('the host of %s is %s', (address, host) => expect(javaHost(address)).toBe(host));
 
-test('many filters delete the same ACLs as a scan for each of them', () => {
+test('many filters delete the same ACLs as a scan for each of them', async () => {
   const anyFilter: fc.Arbitrary<AclFilter> = fc.record({
     resourceTypeFilter: fc.constantFrom(1, TOPIC),
     resourceNameFilter: fc.constantFrom(null, 'abcd', ...NAMES),
@@ -240,5 +240,5 @@ test('many filters delete the same ACLs as a scan for each of them', () => {
     );
     expect(records).toHaveLength(acls.filter((each) => filters.some((filter) => matchesFilter(filter, each))).length);
   });
-  fc.assert(property, { seed: 26, numRuns: 30 });
+  await fc.assert(property, { seed: 26, numRuns: 30 });
 });

@@ -58,7 +58,7 @@ export class PlainClient {
   /** All data batches of partition 0. */
   async batches(topic: string): Promise<WideBatch[]> {
     const batches: WideBatch[] = [];
-    for (let fetchOffset = (await this.listOffset(topic, -2)).offset; ; ) {
+    for (let fetchOffset = (await this.listOffset(topic, -2)).offset; ;) {
       const topics = [{ topic, partitions: [{ partition: 0, fetchOffset, partitionMaxBytes: 1 }] }];
       const body = await this.send('Fetch', 12, { maxWaitMs: 0, maxBytes: 1, sessionEpoch: -1, topics });
       const partition = first(body, 'responses', 'partitions');

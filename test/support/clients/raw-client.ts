@@ -85,7 +85,7 @@ export class RawConnection {
 
   private constructor(socket: Socket) {
     this.#socket = socket;
-    socket.on('data', (data) => this.#receive(data));
+    socket.on('data', (data: Buffer) => this.#receive(data));
     socket.on('error', () => undefined); // 'close' follows
     socket.on('close', () => {
       this.#closed = true;

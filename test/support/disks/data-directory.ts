@@ -80,7 +80,7 @@ export function unpackDataDirectory(name: string, path: string, fileSystem = new
   };
   fileSystem.makeDirectory(path);
   let longName: string | null = null;
-  for (let at = 0; at + 512 <= tar.length && tar[at] !== 0; ) {
+  for (let at = 0; at + 512 <= tar.length && tar[at] !== 0;) {
     const size = Number.parseInt(text(at + 124, 12).trim() || '0', 8);
     const type = String.fromCharCode(tar[at + 156]!);
     const prefix = text(at + 345, 155);

@@ -172,7 +172,7 @@ export async function readBatches(
   maxBytes = 1_048_576,
 ): Promise<Buffer[]> {
   const found: Buffer[] = [];
-  for (let offset = from; offset < endOffset; ) {
+  for (let offset = from; offset < endOffset;) {
     const read = await log.read(offset, maxBytes, { minOneBatch: true, endOffset });
     if (read.kind === 'failed') throw new Error(`${read.error}: ${read.message}`);
     if (read.records.length === 0) break;

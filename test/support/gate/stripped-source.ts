@@ -31,7 +31,7 @@ function stripIfStale(source: string, target: string): void {
   const text = readFileSync(source, 'utf8');
   const options: TransformOptions = {
     tsconfig: false,
-    target: 'es2023',
+    target: 'node26',
     sourcemap: true,
     typescript: { onlyRemoveTypeImports: true, rewriteImportExtensions: 'rewrite' },
     // The source decides by its own path whether it has worker threads, and where the console's files are.

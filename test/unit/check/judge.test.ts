@@ -24,7 +24,7 @@ function story(rules, world: (seconds: number) => { hasArrived?: boolean; retryL
   };
   const lines: string[] = [];
   const judging = judge({ ...RULES, ...rules }, observe());
-  for (let next = judging.next(); ; ) {
+  for (let next = judging.next(); ;) {
     if (next.done) return [...lines, `${next.value.loss?.kind ?? 'delivered'} at ${seconds}`];
     const { action, until } = next.value;
     if (action === 'kill' || action === 'give-up') lines.push(`${action} at ${seconds}`);

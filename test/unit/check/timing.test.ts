@@ -25,7 +25,7 @@ test('a safe service never fails, and gets a warning only if it stalls', async (
   const reaction = fc.constantFrom('exits', 'retries', 'stalls', 'dead-letters');
   const verdicts: string[] = [];
   await fc.assert(
-    fc.asyncProperty(timing, shape, reaction, async (times, writes, onError) => {
+    fc.property(timing, shape, reaction, async (times, writes, onError) => {
       const { verdict, summary, warnings } = await run(times, writes, { onError });
       expect(verdict, summary).not.toBe('FAIL');
       if (onError !== 'stalls') expect(warnings).toEqual([]);
@@ -40,7 +40,7 @@ test('a lossy service never gets a complete PASS', async () => {
   const bug = fc.constantFrom({ awaits: false }, { onError: 'skips' }, { onLookupError: 'skips', writes: ['row'] });
   const verdicts: string[] = [];
   await fc.assert(
-    fc.asyncProperty(timing, shape, bug, async (times, writes, habits) => {
+    fc.property(timing, shape, bug, async (times, writes, habits) => {
       const { verdict, partial, summary } = await run(times, { ...writes, ...habits }, habits);
       expect(verdict === 'PASS' && !partial, summary).toBe(false);
       verdicts.push(verdict);
@@ -57,7 +57,7 @@ test('a fault lasts as long as it says, whatever the service and the query of ro
     startMs: fc.integer({ min: 100, max: 3000 }),
   });
   await fc.assert(
-    fc.asyncProperty(habits, fc.constantFrom('waits', 'fails'), async (chosen, onLock) => {
+    fc.property(habits, fc.constantFrom('waits', 'fails'), async (chosen, onLock) => {
       const faults: { action: string; durationMs: number }[] = [];
       const onFault = ({ action }, durationMs) => faults.push({ action, durationMs });
       const service = { ...chosen, workMs: 50, backoffMs: 300, onStartError: 'exits', locks: true };
@@ -82,7 +82,7 @@ test('every wait counts towards the time limit', async () => {
     reverses: fc.boolean(),
   });
   await fc.assert(
-    fc.asyncProperty(slowness, async (habits) => {
+    fc.property(slowness, async (habits) => {
       const options = { hasDependency: true, timeoutMs: 15_000, latencyMs: 2000 };
       const { verdict, summary, durationMs } = await check({ writes: ['row'], onError: 'retries', ...habits }, options);
       expect(verdict, summary).not.toBe('FAIL');

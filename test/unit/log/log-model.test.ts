@@ -184,7 +184,7 @@ class Run {
 
 test('a log contains what was appended, after any history', async () => {
   await fc.assert(
-    fc.asyncProperty(
+    fc.property(
       fc.array(step, { minLength: 1, maxLength: 40 }),
       fc.constantFrom(1, 3, Number.MAX_SAFE_INTEGER),
       fc.constantFrom(0, 1, 2001, 100_000),

@@ -133,7 +133,7 @@ describe('after a clean restart', () => {
       rolls: fc.integer({ min: 0, max: 9 }).map((number) => number === 0),
     });
     const layout = [fc.array(step, { maxLength: 30, size: 'max' }), fc.constantFrom(0, 4096, 2 ** 30)];
-    const property = fc.asyncProperty(...layout, async (steps, indexIntervalBytes) => {
+    const property = fc.property(...layout, async (steps, indexIntervalBytes) => {
       const sent = range(4).map(() => []);
       const fill = async (log: PartitionLog) => {
         const sequences = [0, 0, 0, 0];

@@ -45,7 +45,7 @@ async function filledLog() {
   const consume = async ([from, to]: [number, number], readMs: number, bytes?: number): Promise<string> => {
     disk.places = '';
     disk.readMs = readMs;
-    for (let offset = from; offset < to; ) {
+    for (let offset = from; offset < to;) {
       const result = await read(offset, bytes);
       if (result.kind === 'failed') throw new Error(result.message);
       expect(batch.baseOffset(result.records, 0)).toBe(offset);

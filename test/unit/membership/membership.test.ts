@@ -17,7 +17,7 @@ function expectWhole(model: ClusterModel): void {
   expect(voters.map(model.isRunning)).toEqual(model.brokers.length < 3 ? [true] : [true, true, true]);
 }
 
-test('no second cluster forms, and a cluster that keeps a majority of its voters becomes whole', () => {
+test('no second cluster forms, and a cluster that keeps a majority of its voters becomes whole', async () => {
   const step = fc.record({
     event: fc.constantFrom('start', 'start', 'start', 'kill', 'empty', 'recreate', 'stop all', 'restart stand-in'),
     index: fc.nat(59),
@@ -52,7 +52,7 @@ test('no second cluster forms, and a cluster that keeps a majority of its voters
     }
     for (const each of model.seen) seen.add(each);
   });
-  fc.assert(property, { numRuns: 500 });
+  await fc.assert(property, { numRuns: 500 });
   const actions = ['found', 'join', 'replace', 'wait', 'refuse', 'whole'];
   const obstacles = ['cluster-stopped', 'own-vote-lost', 'voters-down'];
   expect([...seen]).toEqual(expect.arrayContaining([...actions, ...obstacles, '3 to 2 voters', '2 to 1 voters']));

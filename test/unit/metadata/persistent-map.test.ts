@@ -2,9 +2,9 @@ import { expect, test } from 'vitest';
 import { PersistentMap } from '../../../src/metadata/persistent-map.ts';
 import { fc } from '../../support/seeded-check.ts';
 
-test('behaves like a Map, and never modifies an earlier version', () => {
+test('behaves like a Map, and never modifies an earlier version', async () => {
   const step = fc.record({ key: fc.integer({ min: 0, max: 60 }), value: fc.option(fc.nat()) });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(step, { maxLength: 200 }), (steps) => {
       const model = new Map<string, number>();
       let map = PersistentMap.empty<string, number>();

@@ -41,8 +41,8 @@ describe('frames', () => {
     expect(frames).toEqual(['first', 'second']);
   });
 
-  it('are the same for any chunking of any frames', () => {
-    fc.assert(
+  it('are the same for any chunking of any frames', async () => {
+    await fc.assert(
       fc.property(
         fc.array(fc.integer({ min: 0, max: 300_000 }), { maxLength: 4 }),
         fc.array(fc.integer({ min: 1, max: 70_000 }), { minLength: 1, maxLength: 20 }),

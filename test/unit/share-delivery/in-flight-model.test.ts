@@ -56,7 +56,7 @@ class Model {
       inFlightLimit: 5 + random.nextInt(40),
       hasDeadLetterQueue: random.nextInt(2) === 0,
     };
-    for (let firstOffset = 0; firstOffset < 300; ) {
+    for (let firstOffset = 0; firstOffset < 300;) {
       if (random.nextInt(10) === 0) firstOffset += random.nextInt(60);
       const batch = { firstOffset, lastOffset: firstOffset + random.nextInt(BATCH_SIZE_MAX) };
       const isAborted = random.nextInt(8) === 0;

@@ -70,7 +70,7 @@ describe('OpenTelemetry metrics', () => {
     expect(() => decodeOtlpMetrics(encodeMetrics(many))).toThrow('more than 10000 points');
   });
 
-  test('any input yields either points or an OtlpError', () => {
+  test('any input yields either points or an OtlpError', async () => {
     const good = encodeMetrics(
       [
         { name: 'a', attributes: { x: 'y' }, data: { gauge: 1 } },
@@ -78,7 +78,7 @@ describe('OpenTelemetry metrics', () => {
       ],
       { r: 's' },
     );
-    fc.assert(
+    await fc.assert(
       fc.property(
         fc.array(fc.tuple(fc.nat(good.length - 1), fc.nat(255)), { minLength: 1, maxLength: 6 }),
         fc.nat(good.length),

@@ -13,9 +13,9 @@ import { allSchemas } from '../../support/schemas.ts';
 import { fc } from '../../support/seeded-check.ts';
 
 describe('int64', () => {
-  test('safe integers round-trip through two 32-bit halves', () => {
+  test('safe integers round-trip through two 32-bit halves', async () => {
     const buffer = Buffer.alloc(8);
-    fc.assert(
+    await fc.assert(
       fc.property(fc.maxSafeInteger(), (value) => {
         writeInt64(buffer, 0, value);
         expect(buffer.readBigInt64BE()).toBe(BigInt(value));
@@ -24,9 +24,9 @@ describe('int64', () => {
     );
   });
 
-  test('reading saturates at ±(2^53-1)', () => {
+  test('reading saturates at ±(2^53-1)', async () => {
     const buffer = Buffer.alloc(8);
-    fc.assert(
+    await fc.assert(
       fc.property(fc.bigInt({ min: -(2n ** 63n), max: 2n ** 63n - 1n }), (value) => {
         buffer.writeBigInt64BE(value);
         const limit = BigInt(Number.MAX_SAFE_INTEGER);
@@ -106,7 +106,7 @@ describe('decoding malformed input', () => {
     const schemas = await allSchemas();
     const frames = readGolden<{ name: string; version: number; headerVersion: number; hex: string }>('frames.jsonl.gz');
     const bodies = frames.map((frame) => ({ ...frame, bytes: Buffer.from(frame.hex, 'hex') }));
-    fc.assert(
+    await fc.assert(
       fc.property(
         fc.nat(bodies.length - 1),
         fc.array(fc.tuple(fc.nat(4095), fc.nat(255)), { minLength: 1, maxLength: 4 }),

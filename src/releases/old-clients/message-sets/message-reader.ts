@@ -134,7 +134,7 @@ function ensureInnerSize(size: number, { maxMessageBytes, maxDecompressedMessage
 
 function* loadMessage(window: ByteWindow, size: number): Steps<Buffer | null> {
   const bytes = Buffer.allocUnsafeSlow(size);
-  for (let loaded = 0; loaded < size; ) {
+  for (let loaded = 0; loaded < size;) {
     yield* window.fill(1);
     if (window.available === 0) return null;
     const copied = window.bytes.copy(bytes, loaded, window.position, window.end);

@@ -69,7 +69,7 @@ async function scanAt(
   const unfinished = new Map(scans.map((scan) => [partitionName(scan), scan]));
   const budget = timeSlices(client.waits);
   let partitionMaxBytes = FIRST_PARTITION_BYTES;
-  for (let scannedBytes = 0; unfinished.size > 0 && scannedBytes < SCANNED_BYTES_MAX; ) {
+  for (let scannedBytes = 0; unfinished.size > 0 && scannedBytes < SCANNED_BYTES_MAX;) {
     const topics = [...groupedBy(unfinished.values(), ({ topic }) => topic)].map(([topic, ofTopic]) => ({
       topic,
       offsets: ofTopic.map(({ partition, offset }) => [partition, offset] as const),

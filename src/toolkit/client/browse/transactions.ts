@@ -25,7 +25,7 @@ export async function outcomeOf(
   const open = await log.openTransactions(partition);
   if (open === null) return null;
   if ((open.get(producerId) ?? Number.POSITIVE_INFINITY) <= offset) return 'open';
-  for (let next = header.nextOffset(batch, 0); ; ) {
+  for (let next = header.nextOffset(batch, 0); ;) {
     const fetched = await log.fetch(partition, next, { maxBytes: SCAN_BYTES });
     if (fetched?.errorCode !== 0) return null;
     const fetchOffset = next;
@@ -53,7 +53,7 @@ export async function settledOf(
   for (const [partition, stableOffset] of await log.offsets([...byPartition.keys()], LATEST, 'read_committed')) {
     const offsets = byPartition.get(partition)!.map(({ offset }) => offset);
     const pending = offsets.filter((offset) => offset < stableOffset).sort((a, b) => a - b);
-    for (let count = 0; pending.length > 0 && pending.length !== count; ) {
+    for (let count = 0; pending.length > 0 && pending.length !== count;) {
       count = pending.length;
       const fetched = await log.fetch(partition, pending[0]!, { maxBytes: SCAN_BYTES, isolation: 'read_committed' });
       if (fetched?.errorCode !== 0) break;

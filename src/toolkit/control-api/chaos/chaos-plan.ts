@@ -56,7 +56,7 @@ export class ChaosPlan implements FaultPlan {
 
   async before(): Promise<void> {
     const [agent, sighting] = [this.#agent, this.#sighting];
-    for (let wasWithheld = false; ; ) {
+    for (let wasWithheld = false; ;) {
       this.#verdict = await agent.ask(director.decide, { sighting, wasWithheld });
       const action: Verdict['action'] | undefined = this.#verdict?.action;
       if (action !== 'spare') agent.witness.saw(this.#request.context.connection);
@@ -129,7 +129,7 @@ export class ChaosPlan implements FaultPlan {
     await agent.watchConnections();
     const number = await agent.ask(director.offerCrash, { hit, sighting: this.#sighting });
     if (number === null) return false;
-    for (let wasTaken = false, latePolls = 0; ; ) {
+    for (let wasTaken = false, latePolls = 0; ;) {
       await agent.wait(POLL_MS);
       const state = await agent.ask(director.crashState, { number });
       wasTaken ||= state?.wasTaken ?? this.#request.context.connection.hasClientLeft === true;

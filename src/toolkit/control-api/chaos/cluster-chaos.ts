@@ -216,7 +216,7 @@ export async function stopChaos(
   { id, afterFaults = 0, timeoutMs = STOP_TIMEOUT_MS }: Input<'stopChaos'>,
 ): Promise<ChaosReport> {
   const { cluster, clock } = session;
-  for (const deadlineMs = clock.monotonicMs() + timeoutMs; afterFaults > 0; ) {
+  for (const deadlineMs = clock.monotonicMs() + timeoutMs; afterFaults > 0;) {
     const { state, faultCount } = await callDirector(cluster, director.progress, { id });
     const { isActive, heldMs } = await callDirector(cluster, director.hold, { id });
     if (state === 'stopped' || (faultCount >= afterFaults && !isActive)) break;

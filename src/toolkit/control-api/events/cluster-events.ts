@@ -84,10 +84,7 @@ async function untilChanged(
   timeoutMs: number,
 ): Promise<void> {
   const watches = cluster.home.service(Watches);
-  let resolve!: () => void;
-  const changed = new Promise<void>((done) => {
-    resolve = done;
-  });
+  const { promise: changed, resolve } = Promise.withResolvers<void>();
   for (const nodeId of cluster.brokerIds()) {
     const position = cursor.positions.get(nodeId);
     if (position !== undefined && !unreachable.includes(nodeId))

@@ -65,7 +65,7 @@ async function firstOptionalCodec(
     partitionMaxBytes: FETCH_BYTES,
   });
   const bytes = responses[0]?.partitions[0]?.records ?? Buffer.alloc(0);
-  for (let position = 0; position + batch.RECORD_BATCH_OVERHEAD <= bytes.length; ) {
+  for (let position = 0; position + batch.RECORD_BATCH_OVERHEAD <= bytes.length;) {
     const codec = batch.compressionType(batch.attributes(bytes, position));
     if (codec !== null && mayLackCodec(subject, codec)) return { codec, baseOffset: batch.baseOffset(bytes, position) };
     position += Math.max(batch.RECORD_BATCH_OVERHEAD, batch.sizeInBytes(bytes, position));

@@ -22,7 +22,6 @@ import type { InputOf, MessageSchema, ValueOf } from '../../../wire/schema.ts';
 import type { RegistryResponse } from '../../client/schemas/registry-transport.ts';
 import type { TestkitNode } from '../link/cluster-links.ts';
 import { isInterBrokerTraffic } from './inter-broker-traffic.ts';
-import { type Latch, newLatch } from './latch.ts';
 import type { RegistryCall } from './registry-call.ts';
 
 export type Response = InputOf<MessageSchema> | null;
@@ -66,7 +65,7 @@ export class ClientGate implements Interceptor {
   readonly #node: TestkitNode;
   readonly #holds = new Map<string, TimerHandle>();
   /** Not null while there is a hold. */
-  #resumed: Latch | null = null;
+  #resumed: PromiseWithResolvers<void> | null = null;
   /** For each connection with waiting requests, a promise that resolves when the last of them has left the queue. */
   readonly #queueEnds = new WeakMap<ConnectionContext, Promise<void>>();
   readonly #closing = new WeakSet<ConnectionContext>();
@@ -91,12 +90,12 @@ export class ClientGate implements Interceptor {
       key,
       this.#node.timer.schedule(limitMs, () => this.resume(key)),
     );
-    this.#resumed ??= newLatch();
+    this.#resumed ??= Promise.withResolvers();
   }
 
   /** Returns a promise of the end of all holds, if there are any. It is for requests that bypass the gate. */
   static endOfHolds({ interception: { interceptor } }: TestkitNode): Promise<void> | undefined {
-    return interceptor instanceof ClientGate ? interceptor.#resumed?.opened : undefined;
+    return interceptor instanceof ClientGate ? interceptor.#resumed?.promise : undefined;
   }
 
   static serveRegistry({ interception: { interceptor } }: TestkitNode, call: RegistryCall): Promise<RegistryResponse> {
@@ -107,7 +106,7 @@ export class ClientGate implements Interceptor {
     this.#holds.get(key)?.cancel();
     this.#holds.delete(key);
     if (this.#holds.size > 0) return;
-    this.#resumed?.open();
+    this.#resumed?.resolve();
     this.#resumed = null;
   }
 
@@ -167,8 +166,8 @@ export class ClientGate implements Interceptor {
     const { handler, body, context } = request;
     const { connection } = context;
     const earlier = this.#queueEnds.get(connection);
-    const left = newLatch();
-    this.#queueEnds.set(connection, left.opened);
+    const left = Promise.withResolvers<void>();
+    this.#queueEnds.set(connection, left.promise);
     let plan: FaultPlan | undefined;
     let applied: Response | Promise<Response>;
     try {
@@ -182,13 +181,13 @@ export class ClientGate implements Interceptor {
           return made;
         });
       }
-      for (let hold = this.#resumed; hold !== null; hold = this.#resumed) await this.#wait(request, () => hold.opened);
+      for (let hold = this.#resumed; hold !== null; hold = this.#resumed) await this.#wait(request, () => hold.promise);
       if (plan?.closesConnection) this.#closing.add(connection);
       const current = { ...context, receivedAtMs: this.#node.clock.nowMs() };
       applied = plan === undefined ? handler.handle(body, current) : (async () => plan.apply(current))();
     } finally {
-      if (this.#queueEnds.get(connection) === left.opened) this.#queueEnds.delete(connection);
-      left.open();
+      if (this.#queueEnds.get(connection) === left.promise) this.#queueEnds.delete(connection);
+      left.resolve();
     }
     if (plan === undefined) return applied;
     const [outcome] = await Promise.allSettled([applied]);

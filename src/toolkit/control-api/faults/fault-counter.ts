@@ -79,7 +79,7 @@ export class FaultCounter {
   async #shareUntilCurrent(fault: InstalledFault): Promise<void> {
     const ownHits = (): number | undefined => fault.counts.hits[this.#node.nodeId];
     this.#sharing.add(fault);
-    for (let shared: number | undefined; shared !== ownHits(); ) {
+    for (let shared: number | undefined; shared !== ownHits();) {
       shared = ownHits();
       await this.#share(fault);
     }

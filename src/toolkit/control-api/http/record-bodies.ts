@@ -45,7 +45,7 @@ export function* writeRecords(
 /** Parses the result of `writeRecords`. The whole text may be longer than a string can be. */
 export function recordsOfResponse(body: Buffer): RecordData[] {
   const records: RecordData[] = [];
-  for (let start = 1; start < body.length; ) {
+  for (let start = 1; start < body.length;) {
     const end = body.indexOf(NEWLINE, start);
     if (end === -1) throw new Error('the response ends in the middle of a record');
     // Each line ends with a comma or with the closing bracket.

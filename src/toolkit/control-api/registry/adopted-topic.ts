@@ -66,7 +66,7 @@ export async function turnOnCompaction(node: TestkitNode, partition: Partition):
 
 async function hasOtherRecords(log: PartitionLog): Promise<boolean> {
   let found = false;
-  for (let offset = 0; offset < log.highWatermark && !found; ) {
+  for (let offset = 0; offset < log.highWatermark && !found;) {
     offset = await log.read(offset, ({ key }) => {
       found ||= key?.includes('"keytype"') !== true;
     });

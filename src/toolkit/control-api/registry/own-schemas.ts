@@ -13,7 +13,7 @@ export async function hasOwnSchemas(node: TestkitNode): Promise<boolean> {
   const versions = new Set<string>();
   let hasOtherRegistry = false;
   try {
-    for (let offset = 0; offset < log.highWatermark && !hasOtherRegistry; ) {
+    for (let offset = 0; offset < log.highWatermark && !hasOtherRegistry;) {
       offset = await log.read(offset, ({ key, value }) => {
         const text = key?.toString() ?? '';
         const fields = parseFields(text);

@@ -31,7 +31,7 @@ async function filteredLocally(
   const { filter, atLeast = 0, max, timeoutMs = WAIT_DEFAULT_MS, ...source } = query;
   const wanted = wantedCount(query);
   const deadlineMs = clock.monotonicMs() + timeoutMs;
-  for (let knownCount = 0; ; ) {
+  for (let knownCount = 0; ;) {
     const remainingMs = Math.ceil(deadlineMs - clock.monotonicMs());
     const isLast = wanted === 0 || remainingMs <= 0;
     // Only the last download warns of hidden records, because it waits for none.

@@ -100,7 +100,7 @@ async function restoreLog(
   logOf(node, partition)?.roll();
   logOf(node, partition)?.deleteSegmentsBefore(startOffset);
   const restoredOffset = partition.log.logEndOffset;
-  for (let rest = batches; rest.length > 0; ) {
+  for (let rest = batches; rest.length > 0;) {
     hold.assertHeld(key);
     const appended = appendCopies(partition, rest, clock.nowMs());
     assertDone(partition, appended.error);

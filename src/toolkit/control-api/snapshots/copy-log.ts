@@ -29,7 +29,7 @@ export async function copyLog(node: TestkitNode, leader: Partition, stored: Stor
     const [refusal] = node.logDirectories.admit([{ topic, partition, records }], false) ?? [];
     if (refusal) throw failure(refusal);
     // An append stops before a batch whose offset is too far ahead for the segment's index.
-    for (let position = 0; position < records.length; ) {
+    for (let position = 0; position < records.length;) {
       if (!leader.isLeader) throw failure('its leader changed');
       // This origin takes batches that already have their offsets and leader epoch.
       const result = leader.append(records.subarray(position), 'raft-leader', node.clock.nowMs());

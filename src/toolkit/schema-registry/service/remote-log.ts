@@ -181,7 +181,7 @@ export class RemoteLog implements LeaderLog {
         this.#recordsIn(batch, 0).map(({ key, value }) => [key?.toString('latin1'), value?.toString('latin1')]),
       ]);
     const content = contentOf(written);
-    for (let offset = startOffset; offset < this.highWatermark; ) {
+    for (let offset = startOffset; offset < this.highWatermark;) {
       const { batches, nextOffset } = await this.#fetch(offset);
       const found = batches.find((batch) => contentOf(batch) === content);
       if (found !== undefined) return header.nextOffset(found, 0);

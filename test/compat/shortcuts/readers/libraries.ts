@@ -4,7 +4,6 @@
 
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { platformaticFolder } from '../../../support/clients/platformatic.ts';
 import { repositoryPath, runOrThrow } from '../../../support/processes.ts';
 import {
   cached,
@@ -50,7 +49,7 @@ export const LIBRARIES = [
   { name: 'sarama', prepare: () => go('sarama'), ungrouped: ['assigned', 'fetch'] },
   { name: 'franz-go', prepare: () => go('franz-go'), ungrouped: ['assigned', 'fetch'] },
   { name: 'kafkajs', prepare: () => node(repositoryPath, 'kafkajs'), ungrouped: [] },
-  { name: 'platformatic', prepare: () => node(platformaticFolder, '@platformatic/kafka'), ungrouped: ['fetch'] },
+  { name: 'platformatic', prepare: () => node(repositoryPath, '@platformatic/kafka'), ungrouped: ['fetch'] },
   { name: 'librdkafka', prepare: () => python('confluent_kafka'), grouped: ['group', 'kip848'] },
   { name: 'kafka-python', prepare: () => python('kafka') },
   { name: 'aiokafka', prepare: () => python('aiokafka', 'check-libraries') },

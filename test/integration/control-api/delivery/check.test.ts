@@ -47,7 +47,7 @@ test('order is checked by default for topics, and on request for a list of IDs',
   expect(await failureOf(kafka.verifyDelivery({ ...input, ids: [2, 1], ordered: true }))).toContain('at ids[1]');
 });
 
-test('the ledger agrees with a comparison of all pairs', () => {
+test('the ledger agrees with a comparison of all pairs', async () => {
   const inputLists = fc.array(fc.record({ partition: fc.nat(1), key: fc.constantFrom('a', 'b', null) }));
   const outputLists = fc.array(fc.record({ partition: fc.nat(1), id: fc.nat(9) }), { maxLength: 20, size: 'max' });
   const agrees = (inputs, outputs) => {
@@ -72,7 +72,7 @@ test('the ledger agrees with a comparison of all pairs', () => {
       reordered: found((a) => rows.some((b) => b.id > a.id && b.path === a.path && b.first < a.first)),
     });
   };
-  fc.assert(fc.property(inputLists, outputLists, agrees), { seed: 1, numRuns: 1000 });
+  await fc.assert(fc.property(inputLists, outputLists, agrees), { seed: 1, numRuns: 1000 });
 });
 
 test.each([{ inputsMax: 2 }, { bytesMax: 400 }])('the ledger stops at %o', (limits) => {

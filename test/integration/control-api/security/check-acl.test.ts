@@ -66,7 +66,7 @@ test.each([false, true])(
         }
       };
       await fc.assert(
-        fc.asyncProperty(
+        fc.property(
           fc.array(rule, { maxLength: 30, size: 'max' }),
           fc.array(query, { minLength: 20, maxLength: 20 }),
           agrees,

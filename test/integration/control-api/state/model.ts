@@ -133,10 +133,9 @@ export async function runModel(kafka, rounds: number): Promise<void> {
   });
 
   const names = Object.keys(steps);
-  const order = fc
-    .sample(fc.noBias(fc.shuffledSubarray(names, { minLength: names.length })), rounds)
-    .flatMap((round, index) => round.filter((name) => name !== 'reset' || index % 2 === 1));
-  const choices = fc.sample(fc.noBias(fc.nat(5)), order.length);
+  const shuffled = await fc.sample(fc.noBias(fc.shuffledSubarray(names, { minLength: names.length })), rounds);
+  const order = shuffled.flatMap((round, index) => round.filter((name) => name !== 'reset' || index % 2 === 1));
+  const choices = await fc.sample(fc.noBias(fc.nat(5)), order.length);
   const history = [];
   for (; serial < order.length; serial++) {
     history.push(`${order[serial]}(${choices[serial]})`);

@@ -275,9 +275,9 @@ function consumerState(group: ConsumerGroup) {
   };
 }
 
-test('a compacted log has the same groups and offsets', () => {
+test('a compacted log has the same groups and offsets', async () => {
   const cuts = fc.tuple(fc.nat(), fc.nat(), fc.nat());
-  fc.assert(
+  await fc.assert(
     fc.property(steps, fc.array(cuts, { minLength: 5, maxLength: 5 }), fc.boolean(), (history, cleanings, drops) => {
       const f = new History(image);
       f.load();

@@ -72,7 +72,7 @@ function resealed(message: Buffer, field: DerElement, key: Key, usage: number) {
 }
 
 /** Returns the distinct refusals, which show that the inputs got past the first check. */
-function fuzz(inputs: fc.Arbitrary<Buffer>, run: (input: Buffer) => unknown, errorClass?: typeof Error): Set<string> {
+async function fuzz(inputs: fc.Arbitrary<Buffer>, run: (input: Buffer) => unknown, errorClass?: typeof Error) {
   const causes = new Set<string>();
   const check = (input: Buffer) => {
     try {
@@ -82,7 +82,7 @@ function fuzz(inputs: fc.Arbitrary<Buffer>, run: (input: Buffer) => unknown, err
       causes.add(error.message);
     }
   };
-  fc.assert(fc.property(inputs, check), { numRuns: 600 });
+  await fc.assert(fc.property(inputs, check), { numRuns: 600 });
   return causes;
 }
 
@@ -97,19 +97,18 @@ test.each([
   ['AP-REQ', damaged(apRequest).map(asToken)],
   ['decrypted ticket', resealed(apRequest, messageOf(ticket, 1)[3], keyFor(), Usage.TICKET).map(asToken)],
   ['decrypted authenticator', resealed(apRequest, authenticator, key, Usage.AUTHENTICATOR).map(asToken)],
-])('the acceptor survives a damaged %s', (_part, tokens) => {
-  const causes = fuzz(tokens, (input) => newAcceptor().begin()(input), SaslError);
+])('the acceptor survives a damaged %s', async (_part, tokens) => {
+  const causes = await fuzz(tokens, (input) => newAcceptor().begin()(input), SaslError);
   expect(causes.size).toBeGreaterThan(5);
   expect([...causes].join()).not.toMatch(/\p{Cc}/u);
 });
 
-test('the acceptor survives a damaged Wrap token', () => {
+test('the acceptor survives a damaged Wrap token', async () => {
   const signed = (payload: Buffer) => wrap('initiator', key, 7, payload);
   const first = initialToken(issue(), { timeMs: NOW_MS });
   const run = (input: Buffer) => [first, input].map(newAcceptor().begin());
-  expect(
-    fuzz(fc.oneof(withDamagedBytes(signed(Buffer.of(1, 0, 0, 0))), someBytes.map(signed)), run, SaslError).size,
-  ).toBeGreaterThan(2);
+  const tokens = fc.oneof(withDamagedBytes(signed(Buffer.of(1, 0, 0, 0))), someBytes.map(signed));
+  expect((await fuzz(tokens, run, SaslError)).size).toBeGreaterThan(2);
 });
 
 const { kdc, refusals } = await newKdc();
@@ -135,11 +134,11 @@ test('the KDC replies to every damaged request', async () => {
     ),
   ]) {
     // These are the tags of AS-REP, TGS-REP and KRB-ERROR.
-    fuzz(inputs, (input) => expect([0x6b, 0x6d, 0x7e]).toContain(wholeElement(kdc.handle(input)).tag));
+    await fuzz(inputs, (input) => expect([0x6b, 0x6d, 0x7e]).toContain(wholeElement(kdc.handle(input)).tag));
     expect(new Set(refusals.splice(0)).size).toBeGreaterThan(4);
   }
 });
 
-test('the keytab reader survives a damaged file', () => {
-  expect(fuzz(withDamagedBytes(kdc.serviceKeytab()), parseKeytab, KeytabError).size).toBeGreaterThan(1);
+test('the keytab reader survives a damaged file', async () => {
+  expect((await fuzz(withDamagedBytes(kdc.serviceKeytab()), parseKeytab, KeytabError)).size).toBeGreaterThan(1);
 });

@@ -1,6 +1,5 @@
 // A batch must get the same verdict whether it is decompressed at once or as a stream.
 import { createHash } from 'node:crypto';
-import zlib from 'node:zlib';
 import { compressSync } from 'snappy';
 import { describe, expect, test } from 'vitest';
 import { runToCompletion } from '../../../../src/base/steps.ts';
@@ -32,10 +31,14 @@ function outcome<Result>(read: () => Result): Result | 'rejected' {
   }
 }
 
-function expectAgreement(data: Buffer, whole: (damaged: Buffer) => unknown, streamed: (damaged: Buffer) => unknown) {
+async function expectAgreement(
+  data: Buffer,
+  whole: (damaged: Buffer) => unknown,
+  streamed: (damaged: Buffer) => unknown,
+) {
   const verdicts = new Set<boolean>();
   const changes = fc.array(fc.tuple(fc.nat(data.length - 1), fc.nat(255)), { maxLength: 2 });
-  fc.assert(
+  await fc.assert(
     fc.property(changes, fc.oneof(fc.constant(0), fc.nat(12)), (bytes, cut) => {
       const damaged = Buffer.from(data.subarray(0, data.length - cut));
       for (const [position, byte] of bytes) damaged[position] = byte;
@@ -70,11 +73,11 @@ describe.each(codecs)('%s', (codec) => {
     expect(Buffer.concat(chunks).equals(mixed)).toBe(true);
   });
 
-  test('damaged data gets the same verdict from both decoders', () => {
+  test('damaged data gets the same verdict from both decoders', async () => {
     // From 256 literals on, zstd writes four Huffman streams, which Node's 64-bit libzstd, like Apache Kafka's, checks less
     // strictly than the 32-bit streaming decoder. The shorter input has one stream, which both check alike.
-    const size = codec === 'zstd' && 'zstdDecompressSync' in zlib ? 1000 : 2000;
-    expectAgreement(
+    const size = codec === 'zstd' ? 1000 : 2000;
+    await expectAgreement(
       compress(codec, null, json.subarray(0, size)),
       (data) => decompress(codec, data, MIB).toString('latin1'),
       (data) => joined(decompressedChunks(codec, data)).toString('latin1'),
@@ -106,19 +109,19 @@ test('a zstd frame may have a window of 128 MiB, as in Kafka, but no larger one'
   expect(() => joined(decompressedChunks('zstd', frame(28)))).toThrow('128 MiB');
 });
 
-test('a raw snappy block is decompressed in chunks', () => {
+test('a raw snappy block is decompressed in chunks', async () => {
   const content = Buffer.concat(Array(5).fill(mixed));
   const chunks = Array.from(decompressedChunks('snappy', compressSync(content)), (chunk) => Buffer.from(chunk));
   expect([chunks.length > 10, Buffer.concat(chunks).equals(content)]).toEqual([true, true]);
   const size = Buffer.from([0xd0, 0x0f]);
-  expectAgreement(
+  await expectAgreement(
     compressSync(json.subarray(0, 2000)).subarray(size.length),
     (data) => decompress('snappy', Buffer.concat([size, data]), MIB).toString('latin1'),
     (data) => joined(snappyBlockChunks(Buffer.concat([size, data]), 2000)).toString('latin1'),
   );
 });
 
-test('a large record is checked as strictly as a small one', () => {
+test('a large record is checked as strictly as a small one', async () => {
   const headers = [
     { key: 'a', value: Buffer.from('bc') },
     { key: '', value: null },
@@ -134,7 +137,7 @@ test('a large record is checked as strictly as a small one', () => {
     yield* records.ensureNoneRemaining();
     return [record.keySize, record.valueSize].map((size) => Math.max(size, -1));
   }
-  expectAgreement(
+  await expectAgreement(
     Buffer.concat([bytes.subarray(0, head), bytes.subarray(-tail)]),
     (ends) => readRecords(batchWith(ends)).flatMap(({ key, value }) => [key?.length ?? -1, value?.length ?? -1]),
     (ends) => runToCompletion(sizes(new RecordStream(batchWith(ends), { decompressed: null }))),

@@ -194,10 +194,10 @@ test.for([
   expect([host, Object.values(through(7))]).toEqual(['localhost', ['7']]);
 });
 
-test('leaves a password that looks like settings as it is, and masks it', () => {
+test('leaves a password that looks like settings as it is, and masks it', async () => {
   const pieces = fc.constantFrom(' host=a', ';host=a', ' port=1', ';Port=1', ' b=', ';b=', ...` ;'"{}\\@&`);
   const passwords = fc.array(pieces, { maxLength: 8 }).map((each) => `s3${each.join('')}cret`);
-  fc.assert(
+  await fc.assert(
     fc.property(passwords, fc.boolean(), (password, isFirst) => {
       const forms = [
         ['host=HOST port=PORT', ' ', `password='${password.replace(/['\\]/g, '\\$&')}'`],

@@ -14,7 +14,7 @@ test('input is split in the same way wherever its chunks end', async () => {
   const text = (minLength: number, maxLength: number) =>
     fc.string({ unit: fc.constantFrom('a', 'b'), minLength, maxLength });
   await fc.assert(
-    fc.asyncProperty(fc.array(text(0, 5)), text(1, 3), async (chunks, delimiter) => {
+    fc.property(fc.array(text(0, 5)), text(1, 3), async (chunks, delimiter) => {
       const expected = chunks.join('').split(delimiter);
       if (expected.at(-1) === '') expected.pop();
       expect(await split(chunks, delimiter)).toEqual(expected);

@@ -179,7 +179,7 @@ describe('an expression', () => {
     }
   });
 
-  it('agrees with the library wherever that has a result', () => {
+  it('agrees with the library wherever that has a result', async () => {
     const atoms = [
       '1',
       '-2',
@@ -242,7 +242,7 @@ describe('an expression', () => {
       fc.pre(expected !== 'failed');
       expect(outcome(() => new Expression(source, 'column').evaluate(variablesOf(ORDER)))).toEqual(expected);
     };
-    fc.assert(fc.property(text, agrees), { numRuns: 1500 });
+    await fc.assert(fc.property(text, agrees), { numRuns: 1500 });
   });
 });
 

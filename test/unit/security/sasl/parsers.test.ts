@@ -140,7 +140,7 @@ describe('fuzzing', () => {
       }
     };
 
-    test('is parsed or refused after any edit', () => {
+    test('is parsed or refused after any edit', async () => {
       const property = fc.property(edits, (list) => {
         let text = sample;
         for (const [position, removed, insert] of list) {
@@ -149,7 +149,7 @@ describe('fuzzing', () => {
         }
         parsesOrRefuses(text);
       });
-      fc.assert(property, { seed, numRuns: 400 });
+      await fc.assert(property, { seed, numRuns: 400 });
     });
 
     test('takes no quadratic time when one character is repeated', () => {

@@ -24,14 +24,14 @@ test('values are encoded as X.690 specifies', () => {
   expect(encodeTime(Date.UTC(2050, 0, 1)).toString('latin1')).toBe('\x18\x0f20500101000000Z');
 });
 
-test('what is written is read back', () => {
+test('what is written is read back', async () => {
   const property = fc.property(fc.nat(), fc.array(fc.nat()), fc.nat(70_000), (integer, arcs, length) => {
     const oid = [2, integer, ...arcs].join('.');
     const octets = encode(Tag.OCTET_STRING, Buffer.alloc(length));
     const [a, b, c] = childrenOf(readElement(encode(Tag.SEQUENCE, encodeInteger(integer), encodeOid(oid), octets)));
     expect([integerOf(a), oidOf(b), octetsOf(c).length]).toEqual([integer, oid, length]);
   });
-  fc.assert(property, { seed: 1 });
+  await fc.assert(property, { seed: 1 });
 });
 
 test("BER's indefinite lengths and split octet strings are read", () => {

@@ -29,7 +29,7 @@ async function loadOrRefuse(settings: Settings, file: Buffer): Promise<void> {
   });
 }
 
-test('the DER reader fails only with DerError', () => {
+test('the DER reader fails only with DerError', async () => {
   const visit = (element: DerElement): void => {
     if (element.tag === Tag.OID) oidOf(element);
     if (element.tag & 0x20) childrenOf(element, element.tag).forEach(visit);
@@ -41,7 +41,7 @@ test('the DER reader fails only with DerError', () => {
       if (!(error instanceof DerError)) throw error;
     }
   });
-  fc.assert(property, { ...run, numRuns: run.numRuns * 20 });
+  await fc.assert(property, { ...run, numRuns: run.numRuns * 20 });
 });
 
 // Without a password or a MAC, the damage gets past the integrity check and reaches the entries.
@@ -53,14 +53,14 @@ test.each([
   ['PEM', { ...PEM_FILES, 'ssl.key.password': KEY_PASSWORD }, Buffer.from(pem('ec-sec1-3des.key', 'ec.crt'))],
 ])('%s', async (_, settings, original) => {
   await fc.assert(
-    fc.asyncProperty(damaged(original), (file) => loadOrRefuse(settings, file)),
+    fc.property(damaged(original), (file) => loadOrRefuse(settings, file)),
     run,
   );
 });
 
 test.each(['ec.key', 'ec-pbes2.key', 'ec-sha1-3des.key'])('the content of %s', async (name) => {
   const [, begin, base64, end] = /^(.*)\n([^-]*)(.*)/.exec(pem(name))!;
-  const property = fc.asyncProperty(damaged(Buffer.from(base64!, 'base64')), (der) => {
+  const property = fc.property(damaged(Buffer.from(base64!, 'base64')), (der) => {
     const settings = inlineKey(`${begin}${der.toString('base64')}${end}`, pem('ec.crt'));
     return loadOrRefuse({ ...settings, 'ssl.key.password': KEY_PASSWORD }, der);
   });

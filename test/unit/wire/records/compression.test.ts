@@ -29,8 +29,8 @@ describe('codecs', () => {
       }
     });
 
-    test(`${type} round-trips arbitrary bytes`, () => {
-      fc.assert(
+    test(`${type} round-trips arbitrary bytes`, async () => {
+      await fc.assert(
         fc.property(fc.uint8Array({ minLength: 1, maxLength: 3000, max: 4 }), (bytes) => {
           const input = Buffer.from(bytes);
           expect(decompress(type, compress(type, null, input), MAX).equals(input)).toBe(true);

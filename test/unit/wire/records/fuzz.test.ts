@@ -57,8 +57,8 @@ const anyBytes = fc
   });
 
 describe('damaged batches', () => {
-  test('the reader throws RecordError and nothing else', () => {
-    fc.assert(
+  test('the reader throws RecordError and nothing else', async () => {
+    await fc.assert(
       fc.property(anyBytes, (bytes) => {
         try {
           for (const { position, sizeInBytes } of batches(bytes))
@@ -71,8 +71,8 @@ describe('damaged batches', () => {
     );
   });
 
-  test('the validator either rejects them or produces a readable batch', () => {
-    fc.assert(
+  test('the validator either rejects them or produces a readable batch', async () => {
+    await fc.assert(
       fc.property(
         anyBytes,
         fc.constantFrom('producer', 'uncompressed', 'gzip', 'snappy', 'lz4', 'zstd'),
@@ -99,7 +99,7 @@ describe('damaged batches', () => {
     );
   });
 
-  test('no codec exceeds its output limit on damaged input', () => {
+  test('no codec exceeds its output limit on damaged input', async () => {
     const payloads = header.compressionTypes.slice(1).map((type) => {
       const value = Buffer.from('abcdefgh'.repeat(300));
       return {
@@ -107,7 +107,7 @@ describe('damaged batches', () => {
         bytes: buildBatch({ nowMs, compressionType: type, records: [{ key: null, value }] }).subarray(61),
       };
     });
-    fc.assert(
+    await fc.assert(
       fc.property(
         fc.constantFrom(...payloads),
         fc.array(mutation, { minLength: 1, maxLength: 3 }),

@@ -130,11 +130,11 @@ test.each([
   }
 });
 
-test('damaged blocks get the same verdict from both decoders', () => {
+test('damaged blocks get the same verdict from both decoders', async () => {
   const block = blockOf(json.subarray(0, 4000));
   const verdicts = new Set<boolean>();
   const changes = fc.array(fc.tuple(fc.nat(block.length - 1), fc.nat(255)), { maxLength: 3 });
-  fc.assert(
+  await fc.assert(
     fc.property(changes, fc.oneof(fc.constant(0), fc.nat(40)), (bytes, cut) => {
       const damaged = Buffer.from(block.subarray(0, block.length - cut));
       for (const [position, byte] of bytes) damaged[position] = byte;

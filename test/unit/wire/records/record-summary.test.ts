@@ -33,8 +33,8 @@ function summaryByCursor(bytes: Buffer, count: number) {
   return { timestampDeltaMin: Math.min(...deltas), timestampDeltaMax: Math.max(...deltas), hasNullKey };
 }
 
-test('ordinary records are summarized as the cursor reads them', () => {
-  fc.assert(
+test('ordinary records are summarized as the cursor reads them', async () => {
+  await fc.assert(
     fc.property(records, (list) => {
       const bytes = recordBytes(buildBatch({ nowMs: NOW_MS, records: list }), 0);
       expect(summarizeRecords(bytes, 0, list.length)).toEqual(summaryByCursor(bytes, list.length));

@@ -38,12 +38,12 @@ test('a frame that can decompress to far more than its size does not reach the d
 
 // The literals in the first half are left intact. The 64-bit libzstd, which Apache Kafka also uses, checks their Huffman streams
 // less strictly than the 32-bit WebAssembly build.
-test('frames with damaged headers or sequences get the same verdict from both decoders', () => {
+test('frames with damaged headers or sequences get the same verdict from both decoders', async () => {
   const frame = compress('zstd', null, json.subarray(0, 40_000));
   expect(nativeCalls(() => decompress('zstd', frame, MAX))).toBe(1);
   const verdicts = new Set<boolean>();
   const position = fc.oneof(fc.nat(9), fc.integer({ min: Math.ceil(frame.length * 0.7), max: frame.length - 1 }));
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(fc.tuple(position, fc.nat(255)), { maxLength: 2 }), (changes) => {
       const damaged = Buffer.from(frame);
       for (const [at, byte] of changes) damaged[at] = byte;
@@ -77,7 +77,7 @@ test('tiny frames do not reach the native decoder, which allocates the declared 
 });
 
 test('a small frame with many blocks does not get an output buffer for its upper bound', () => {
-  // A small result would otherwise be a slice of Node's shared pool, which exceeds 64 KiB on Node.js 26.
+  // A small result would otherwise be a slice of Node's shared pool, which exceeds 64 KiB.
   const { poolSize } = Buffer;
   Buffer.poolSize = 0;
   onTestFinished(() => {
