@@ -11,10 +11,11 @@ const unpackedPath = join(import.meta.dirname, '..', '.cache', 'debian');
 
 /** For each tool, a command that detects it, the packages to install, and the packages to unpack into `unpackedPath`. */
 const tools = {
-  java: { check: ['javac', '-version'], packages: ['default-jdk-headless'] },
-  maven: { check: ['mvn', '-v'], packages: ['maven'] },
-  'python3-venv': { check: ['python3', '-c', 'import venv, ensurepip'], packages: ['python3', 'python3-venv'] },
-  go: { check: ['go', 'version'], packages: ['golang-go', 'ca-certificates'] },
+  // The tests need Java 25, Maven 3.10, Python 3.15 and Go 1.27. Debian's are too old, so these are only checked.
+  java: { check: ['javac', '-version'], packages: [] },
+  maven: { check: ['mvn', '-v'], packages: [] },
+  'python3-venv': { check: ['python3', '-c', 'import venv, ensurepip'], packages: [] },
+  go: { check: ['go', 'version'], packages: [] },
   'g++': { check: ['g++', '--version'], packages: ['g++'] },
   git: { check: ['git', '--version'], packages: ['git'] },
   make: { check: ['make', '--version'], packages: ['make'] },

@@ -120,10 +120,8 @@ jobs:
     steps:
       - uses: actions/setup-node@v6
         with:
-          node-version: 24
+          node-version: 26
           package-manager-cache: false
-      - name: Install an npm that supports trusted publishing
-        run: npm install --global 'npm@^11.5.1'
       - uses: actions/download-artifact@v7
         with:
           name: release

@@ -51,14 +51,14 @@ jobs:
     runs-on: ubuntu-latest
     # The tests install Debian's packages as root, and some create namespaces or start a container engine.
     container:
-      image: node:20-bookworm
+      image: node:26-bookworm
       # With cgroup v2, a nested engine cannot use a private namespace, whose root group already has processes.
       # Some tests connect to ::1.
       options: --init --privileged --cgroupns=host --sysctl net.ipv6.conf.all.disable_ipv6=0
     # This is at least twice the estimate of the longest shard, including the installation.
     timeout-minutes: 120
     env:
-      # The image has no locale, so Java 17 would read sources and arguments as ASCII.
+      # The image has no locale, so Java would read arguments and file names as ASCII.
       LANG: C.UTF-8
       OTTLA_SHARD: ${{ matrix.shard }}
     steps:
@@ -70,11 +70,18 @@ jobs:
       - run: git config --system --add safe.directory '*'
       - uses: actions/setup-go@v6
         with:
-          go-version: stable
+          go-version: "1.27"
           cache: false
       - uses: mamba-org/setup-micromamba@v3
         with:
           init-shell: none
+      # The builds of setup-python need a newer C library than this image has.
+      - name: Install Python, and a Maven that can fetch the required one
+        run: |
+          micromamba create -qy -p /opt/python -c conda-forge python=3.15
+          ln -s /opt/python/bin/python3 /usr/local/bin/
+          apt-get update && apt-get install -y --no-install-recommends maven
+      - uses: ./.github/actions/java
       - name: Run the linters and the core
         if: matrix.shard == 'core'
         run: bash .ci/run
@@ -97,7 +104,6 @@ jobs:
       fail-fast: false
       matrix:
         os: [ubuntu-latest, macos-latest, windows-latest]
-        node: [20, 22, 24, 26]
     runs-on: ${{ matrix.os }}
     timeout-minutes: 45
     steps:
@@ -106,7 +112,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-node@v6
         with:
-          node-version: ${{ matrix.node }}
+          node-version: 26
       - run: npm ci
       # With CI=true a skipped test fails, and some tests need Linux or namespaces.
       - run: CI=false npm test
@@ -121,7 +127,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-node@v6
         with:
-          node-version: 24
+          node-version: 26
       # The bundled packages are development dependencies, so `--omit=dev` would miss code that users get.
       - run: npm audit --audit-level=high
 
@@ -135,14 +141,11 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-node@v6
         with:
-          node-version: 24
-      - uses: actions/setup-java@v5
-        with:
-          distribution: temurin
-          java-version: 17
+          node-version: 26
+      - uses: ./.github/actions/java
       - uses: actions/setup-go@v6
         with:
-          go-version: stable
+          go-version: "1.27"
           cache: false
       - run: npm ci
       # Without the results of the core and every shard, the release is a rehearsal.
@@ -199,17 +202,14 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-node@v6
         with:
-          node-version: 24
+          node-version: 26
       - uses: actions/setup-python@v6
         with:
-          python-version: "3.12"
-      - uses: actions/setup-java@v5
-        with:
-          distribution: temurin
-          java-version: 17
+          python-version: "3.15"
+      - uses: ./.github/actions/java
       - uses: actions/setup-go@v6
         with:
-          go-version: stable
+          go-version: "1.27"
           cache: false
       - uses: actions/download-artifact@v7
         with:

@@ -4,11 +4,10 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import { delimiter, join } from 'node:path';
 import { text } from 'node:stream/consumers';
-import { beforeAll, describe, expect, onTestFinished, test } from 'vitest';
+import { describe, expect, onTestFinished, test } from 'vitest';
 import { parse } from 'yaml';
 import { writeTree } from '../../scripts/packaging/file-tree.ts';
 import { repositoryPath, run, runOrThrow, temporaryFolder } from '../support/processes.ts';
-import { cached } from '../support/toolchain.ts';
 
 const { jobs } = parse(readFileSync(join(repositoryPath, '.github/workflows/release.yml'), 'utf8'));
 const REVERSIBLE = ['version', 'test', 'validate-maven', 'build-images'];
@@ -97,14 +96,6 @@ describe('the npm job', () => {
   const manual = readFileSync(join(repositoryPath, 'docs/internals/workflows.md'), 'utf8');
   const REASON = 'OIDC token exchange error - package not found';
   const [ID_TOKEN, JOB_TOKEN, OWNER_TOKEN] = ['token-of-github', 'token-of-the-job', 'token-of-the-owner'];
-  let npmFolder: string;
-
-  beforeAll(async () => {
-    const [, spec] = /'(npm@.*)'/.exec(scripts[0]!)!;
-    npmFolder = await cached('npm', [spec!], async (path) => {
-      await runOrThrow('npm', ['install', '--prefix', path, '--no-audit', '--no-fund', spec!], { cwd: path });
-    });
-  });
 
   /** The mock is both GitHub's token service and a registry that has the placeholder. */
   async function registry({ trustsJob }: { trustsJob: boolean }) {
@@ -133,7 +124,7 @@ describe('the npm job', () => {
     const host = `127.0.0.1:${server.address().port}`;
     // Nothing else is inherited, so npm sees neither the machine's registry nor its logins.
     const env = {
-      PATH: join(npmFolder, 'node_modules/.bin') + delimiter + process.env['PATH'],
+      PATH: process.env['PATH'],
       HOME: cwd,
       npm_config_globalconfig: join(cwd, 'no-global-config'),
       npm_config_registry: `http://${host}/`,
