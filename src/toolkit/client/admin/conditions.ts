@@ -146,7 +146,7 @@ async function membersProblem(group: FoundGroup, count: number | undefined): Pro
 }
 
 function lagProblem(group: FoundGroup, measured: GroupLag, lagMax: number): Seen | null {
-  const { partitions, lag, next, hiddenTopics } = measured;
+  const { partitions, lag, next, ranges, hiddenTopics } = measured;
   if (hiddenTopics.length > 0) {
     const message = 'The group subscribes to a topic for which the caller lacks the Describe permission.';
     throw requestError(`measure the lag of group ${quoted(group.id)}`, 'TOPIC_AUTHORIZATION_FAILED', message);
@@ -158,6 +158,16 @@ function lagProblem(group: FoundGroup, measured: GroupLag, lagMax: number): Seen
   }
   const leaderless = partitions.filter((each) => each.lag === null);
   if (leaderless.length > 0) return `There is no leader for ${listed(leaderless, partitionName)}.`;
+  // Such an offset would hide every record that is written until the log has caught up with it.
+  const overshot = partitions.filter((each) => {
+    const { committedOffset, endOffset } = each;
+    return (committedOffset ?? 0) > endOffset! && endOffset! > ranges.get(partitionName(each))!.startOffset;
+  });
+  if (overshot.length > 0) {
+    const place = (each: GroupPartition): string =>
+      `${partitionName(each)} (committed ${each.committedOffset}, end ${each.endOffset})`;
+    return `The lag is unknown, because the group is beyond the end of ${listed(overshot, place)}. ${stateOf(group)}`;
+  }
   if (lag <= lagMax) return null;
   const lagging = partitions.filter((each) => each.lag! > 0).sort((a, b) => b.lag! - a.lag!);
   const words = group.type === 'share' ? SHARE_WORDS : group.type === 'streams' ? STREAMS_WORDS : COMMIT_WORDS;

@@ -172,6 +172,18 @@ it('finds no members after advance has deleted the group', async () => {
   await expectWait(kafka, { group: groupId, members: 0 }, null);
 });
 
+it('does not take a commit beyond the end for the consumption of its records', async () => {
+  const kafka = await startTestkit('broker', { config, topics });
+  const admin = application(kafka).admin();
+  onTestFinished(() => admin.disconnect());
+  await admin.setOffsets({ groupId, topic: 'refunds', partitions: [{ partition: 0, offset: '5' }] });
+  await expectCaughtUp(kafka);
+  await kafka.produce('refunds', [{ value: 'unread' }]);
+  await expectBehind(kafka, 'beyond the end of refunds-0 (committed 5, end 1)');
+  await kafka.seek(groupId, { to: 'latest' });
+  await expectCaughtUp(kafka);
+});
+
 describe('a restored group', () => {
   /** The group has an offset only in orders-0, and a record is waiting in each of the other partitions. */
   async function prepared(type: 'classic' | 'consumer' | 'streams' | 'none'): Promise<Kafka> {
