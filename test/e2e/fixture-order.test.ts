@@ -46,3 +46,21 @@ describe('a later hook that names kafka', () => {
     expect(await orders()).toEqual(['arranged', 'later']);
   });
 });
+
+describe('an overridden fixture', () => {
+  const based = test.extend({ address: '' });
+
+  describe('that depends on kafka', () => {
+    based.override({ address: ({ kafka }, use) => use(kafka.bootstrapServers) });
+
+    describe('in an inner block', () => {
+      based('keeps what the hook arranged', async ({ address: _address }) => {
+        expect(await orders()).toEqual(['arranged']);
+      });
+    });
+  });
+
+  based('causes no reset outside its block', async ({ address: _address }) => {
+    expect(await orders()).toEqual(['arranged', 'arranged']);
+  });
+});
