@@ -1,8 +1,10 @@
 /** `ottla verify` */
+
 import { type Command, Option } from 'commander';
 import { errorMessage } from '../../base/error-text.ts';
 import { counted, quoted } from '../../base/phrases.ts';
 import { decodeTextFile, numberedLines } from '../../base/text-file.ts';
+import { untestedBy } from '../../toolkit/client/delivery/untested.ts';
 import { IDS_MAX } from '../../toolkit/control-api/delivery/operations.ts';
 import type { DeliveryCheck, DeliveryGuarantee, DeliveryReport } from '../../toolkit/public/delivery.ts';
 import { invalid, TestkitError } from '../../toolkit/public/errors.ts';
@@ -110,7 +112,7 @@ async function readIds({ input }: Context, path: string): Promise<string[]> {
 async function report(context: Context, check: DeliveryCheck): Promise<void> {
   const { kafka, output } = context;
   let result = await kafka('verifyDelivery', check).catch(asViolation);
-  if (result instanceof TestkitError || result.notes.length > 0 || (await hasUnmetExperiments(context)))
+  if (result instanceof TestkitError || result.notes.length > 0 || (await hasUntestedChaos(context)))
     result = await withBrokerDetail(context, check, result);
   if (result instanceof TestkitError) {
     const { code, message, kafkaError } = result;
@@ -124,10 +126,10 @@ async function report(context: Context, check: DeliveryCheck): Promise<void> {
   ]);
 }
 
-async function hasUnmetExperiments({ http, session }: Context): Promise<boolean> {
+async function hasUntestedChaos({ http, session }: Context): Promise<boolean> {
   if (session.client.insight?.explain === undefined) return false;
   const status = await http('chaosStatus', {}).catch(() => null);
-  return status?.run?.experiments.some(({ state }) => state !== 'met') === true;
+  return untestedBy(status?.run ?? null).length > 0;
 }
 
 type Outcome = DeliveryReport | TestkitError;

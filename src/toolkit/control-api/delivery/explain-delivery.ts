@@ -2,6 +2,7 @@
 
 import { CLUSTER_RESOURCE_NAME } from '../../../security/authorization/acl-types.ts';
 import type { DeliveryHistory, RecordPath } from '../../client/delivery/record-path.ts';
+import { untestedBy } from '../../client/delivery/untested.ts';
 import type { KafkaEvent } from '../../public/events.ts';
 import { reusedSequenceNotes } from '../advice/cluster-advice.ts';
 import { askAll, nullIfRefused } from '../broker-insight.ts';
@@ -12,13 +13,9 @@ import type { Session } from '../session.ts';
 import { byTime, OBSERVATIONS_MAX, type Observation, readHistory, readTransactionEnds } from './history.ts';
 import { timelineOf } from './timeline.ts';
 
-/** Says what the latest run of chaos did not test, so that a pass is not taken for more than it shows. */
 export async function untestedNotes({ cluster, caller }: Session): Promise<string[]> {
   if (!cluster.home.permissionsOf(caller).allowsSilently('ALTER', 'CLUSTER', CLUSTER_RESOURCE_NAME)) return [];
-  const run = await latestRun(cluster).catch(nullIfRefused);
-  return (run?.experiments ?? [])
-    .filter(({ state }) => state !== 'met')
-    .map(({ name, description }) => `The chaos experiment ${name} did not meet real work. ${description}`);
+  return untestedBy(await latestRun(cluster).catch(nullIfRefused));
 }
 
 export async function explainDelivery(

@@ -1,8 +1,10 @@
 import { Kafka, logLevel, Partitioners } from 'kafkajs';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { Broker, connect } from '../../../../src/index.ts';
+import { backends } from '../../../../src/toolkit/public/embedded.ts';
 import { errorName } from '../../../../src/wire/errors.ts';
 import { buildBatch } from '../../../../src/wire/records/records.ts';
+import { clientCli } from '../../../support/clients/client-cli.ts';
 import { RawConnection } from '../../../support/clients/raw-client.ts';
 import { SHARD_CONFIG } from '../../../support/clusters/short-waits.ts';
 
@@ -145,6 +147,25 @@ test('a narrowed run spares other clients and topics, and a timeout names its sc
     /1 fault instead of 2.*clientId "app" and topic "orders"/,
   );
   expect((await chaos.report()).state).toBe('stopped');
+});
+
+test('a delivery check that passes says that chaos caused no fault', async () => {
+  const kafka = await started();
+  const chaos = await kafka.chaos({ clientId: 'ap' });
+  await kafka.produce('orders', [{ key: 'a', value: '0' }]);
+  await kafka.produce('other', [{ key: 'a', value: '0' }]);
+  await chaos.stop();
+  const note = 'Chaos caused no fault';
+  expect((await kafka.verifyDelivery({ from: 'orders', to: 'other' })).notes).toEqual([expect.stringContaining(note)]);
+  const result = await clientCli('--bootstrap', kafka.bootstrapServers)('verify orders other');
+  expect(result).toMatchObject({ exitCode: 0, stderr: expect.stringContaining(note) });
+});
+
+test('a wait for a crash gets no moment without an application', async () => {
+  const kafka = await started();
+  const call = backends.get(kafka);
+  const { id } = await call('startChaos', { crash: true });
+  expect(await call('waitForCrash', { id, timeoutMs: 20 })).toEqual({ moment: null, running: true });
 });
 
 describe.each([
