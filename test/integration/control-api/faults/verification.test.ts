@@ -18,6 +18,7 @@ describe('a removed fault', { timeout: 60_000 }, () => {
     await outage.remove();
     await outage.remove();
     expect(await kafka.faults()).toEqual([]);
+    await expect(outage.hit()).rejects.toThrow('was removed before it was hit');
     await expect(kafka.verifyFaults()).rejects.toThrow(/never hit.*its topic is "orders", not "ordres"/);
     await outage.remove();
     await kafka.verifyFaults();
