@@ -25,8 +25,8 @@ func jsonOf(content any) (json.RawMessage, error) {
 // exactJSON is like [json.Marshal], but refuses a string in which that would replace bytes.
 func exactJSON(content any) ([]byte, error) {
 	text, err := json.Marshal(content)
-	// json.Marshal writes this escape for each byte that is not UTF-8.
-	if err == nil && bytes.Contains(text, []byte(`\ufffd`)) {
+	// json.Marshal writes U+FFFD for each byte that is not UTF-8. With GOEXPERIMENT=nojsonv2, it writes an escape.
+	if err == nil && (bytes.Contains(text, []byte("\ufffd")) || bytes.Contains(text, []byte(`\ufffd`))) {
 		_, err = withTags(text, reflect.ValueOf(content))
 	}
 	return text, err
