@@ -169,7 +169,7 @@ export class ToolHost {
       [],
       `${this.java.hostClassPath}:${this.java.programClassPath}:`,
     );
-    args.unshift('--add-opens', 'java.base/java.lang=ALL-UNNAMED', '-Djava.security.manager=allow');
+    args.unshift('--add-opens', 'java.base/java.lang=ALL-UNNAMED');
     this.#process = startProcess('java', args, { stdin: true, onStdoutLine: (line) => this.#answered?.(line) });
     return this.#process;
   }

@@ -5,8 +5,15 @@ import java.io.BufferedReader;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.File;
+import java.io.IOException;
+import java.io.InputStream;
 import java.io.InputStreamReader;
 import java.io.PrintStream;
+import java.lang.classfile.ClassFile;
+import java.lang.classfile.ClassTransform;
+import java.lang.classfile.CodeTransform;
+import java.lang.classfile.instruction.InvokeInstruction;
+import java.lang.constant.ClassDesc;
 import java.lang.reflect.Field;
 import java.lang.reflect.InvocationTargetException;
 import java.net.URL;
@@ -15,6 +22,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.apache.kafka.common.utils.internals.Exit;
 
 /**
@@ -102,13 +110,37 @@ public final class ToolHost {
 
   /** Loads the tools' classes itself, and delegates all others to the parent. */
   private static final class ToolClassLoader extends URLClassLoader {
+    private static final String ARGUMENT_PARSER = "net.sourceforge.argparse4j.";
+
+    private static final CodeTransform USE_KAFKAS_EXIT = (code, element) -> {
+      if (element instanceof InvokeInstruction call && call.owner().name().equalsString("java/lang/System") && call.name().equalsString("exit")) {
+        code.invokestatic(ClassDesc.of(Exit.class.getName()), "exit", call.typeSymbol());
+      } else {
+        code.with(element);
+      }
+    };
+
     ToolClassLoader(URL[] urls) {
       super(urls, ToolHost.class.getClassLoader());
     }
 
+    /** The argument parser and the verifiable clients call System.exit, which would end the host. */
+    @Override
+    protected Class<?> findClass(String name) throws ClassNotFoundException {
+      if (!name.startsWith(ARGUMENT_PARSER) && !name.startsWith("org.apache.kafka.tools.Verifiable")) return super.findClass(name);
+      try (InputStream original = getResourceAsStream(name.replace('.', '/') + ".class")) {
+        if (original == null) throw new ClassNotFoundException(name);
+        ClassFile format = ClassFile.of();
+        byte[] bytes = format.transformClass(format.parse(original.readAllBytes()), ClassTransform.transformingMethodBodies(USE_KAFKAS_EXIT));
+        return defineClass(name, bytes, 0, bytes.length);
+      } catch (IOException e) {
+        throw new ClassNotFoundException(name, e);
+      }
+    }
+
     @Override
     protected Class<?> loadClass(String name, boolean resolve) throws ClassNotFoundException {
-      boolean ofTools = name.startsWith("org.apache.kafka.tools.") || name.startsWith("org.apache.kafka.shell.") || name.startsWith("kafka.");
+      boolean ofTools = Stream.of("org.apache.kafka.tools.", "org.apache.kafka.shell.", "kafka.", ARGUMENT_PARSER).anyMatch(name::startsWith);
       if (!ofTools || KEEPS_CLASSES) return super.loadClass(name, resolve);
       synchronized (getClassLoadingLock(name)) {
         Class<?> loaded = findLoadedClass(name);
@@ -136,11 +168,10 @@ public final class ToolHost {
     List<URL> urls = new ArrayList<>();
     for (String entry : System.getProperty("java.class.path").split(File.pathSeparator)) {
       String name = new File(entry).getName();
-      if (name.startsWith("kafka-tools") || name.startsWith("kafka-shell") || name.startsWith("kafka_")) urls.add(new File(entry).toURI().toURL());
+      if (Stream.of("kafka-tools", "kafka-shell", "kafka_", "argparse4j").anyMatch(name::startsWith)) urls.add(new File(entry).toURI().toURL());
     }
     Exit.setExitProcedure((status, message) -> current.exit(status, message));
     Exit.setHaltProcedure((status, message) -> current.exit(status, message));
-    refuseSystemExit();
     Exit.setShutdownHookAdder((name, hook) -> current.shutdownHooks.add(hook));
     BufferedReader requests = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
     silence();
@@ -149,26 +180,6 @@ public final class ToolHost {
       answers.flush();
     }
     Runtime.getRuntime().halt(0);
-  }
-
-  /** The argument parsers of some tools exit the process without going through Kafka's Exit. */
-  @SuppressWarnings("removal")
-  private static void refuseSystemExit() {
-    java.security.Policy.setPolicy(new java.security.Policy() {
-      @Override
-      public boolean implies(java.security.ProtectionDomain domain, java.security.Permission permission) {
-        return true;
-      }
-    });
-    System.setSecurityManager(new SecurityManager() {
-      @Override
-      public void checkExit(int status) {
-        current.exit(status, null);
-      }
-
-      @Override
-      public void checkPermission(java.security.Permission permission) {}
-    });
   }
 
   private static ObjectNode handle(ObjectMapper json, JsonNode request, List<URL> urls) throws Exception {
