@@ -105,6 +105,17 @@ function isHeld(lockPath: string): boolean {
   }
 }
 
+export const MICROMAMBA = { what: 'micromamba', command: 'micromamba', args: ['--version'] };
+
+/** Returns the path of a program in a package of conda-forge, which is installed without its dependencies. */
+export async function condaProgram(spec: string, program: string): Promise<string> {
+  const installed = await cached(program, [spec], async (path) => {
+    const args = ['create', '-y', '-p', join(path, 'env'), '-c', 'conda-forge', '--no-deps', spec];
+    await runOrThrow('micromamba', args, { timeoutMs: 900_000 });
+  });
+  return join(installed, 'env', 'bin', program);
+}
+
 // ---- Java: Apache Kafka's server and tools -------------------------------------------------------------------------------------
 
 export const javaFolder = join(repositoryPath, 'test', 'compat', 'java');

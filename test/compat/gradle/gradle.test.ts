@@ -5,16 +5,13 @@ import { describe, expect, onTestFinished, test } from 'vitest';
 import { useOwnBuild } from '../../../.ci/own-build.js';
 import { nodeVersionOf, type Platform, thisPlatform } from '../../../scripts/packaging/node-runtime.ts';
 import { builtPackages, environmentWithoutNode } from '../../support/packages.ts';
-import { repositoryPath, run, runOrThrow, temporaryFolder } from '../../support/processes.ts';
-import { cached, firstMissing, JAVA_REQUIREMENTS, suiteTitle } from '../../support/toolchain.ts';
+import { repositoryPath, run, temporaryFolder } from '../../support/processes.ts';
+import { condaProgram, firstMissing, JAVA_REQUIREMENTS, MICROMAMBA, suiteTitle } from '../../support/toolchain.ts';
 import { versionsOf } from '../released/history.ts';
 
 const GRADLE = 'gradle=9.3.1';
 const timeoutMs = 900_000;
-const missing = await firstMissing([
-  ...JAVA_REQUIREMENTS,
-  { what: 'micromamba', command: 'micromamba', args: ['--version'] },
-]);
+const missing = await firstMissing([...JAVA_REQUIREMENTS, MICROMAMBA]);
 const title = missing === null ? 'Gradle' : suiteTitle('Gradle', { kind: 'missing', what: missing });
 const examples = await versionsOf('examples/gradle-kotlin');
 
@@ -38,10 +35,7 @@ function copyOf(example: string, root = repositoryPath): string {
 }
 
 async function gradleTest(cwd: string): Promise<string> {
-  const installed = await cached('gradle', [GRADLE], async (path) => {
-    const args = ['create', '-y', '-p', join(path, 'env'), '-c', 'conda-forge', '--no-deps', GRADLE];
-    await runOrThrow('micromamba', args, { timeoutMs });
-  });
+  const gradle = await condaProgram(GRADLE, 'gradle');
   const args = [
     '--no-daemon',
     '-Pkotlin.compiler.execution.strategy=in-process',
@@ -54,7 +48,7 @@ async function gradleTest(cwd: string): Promise<string> {
     JAVA_TOOL_OPTIONS: '-XX:TieredStopAtLevel=1 -XX:+UseSerialGC',
     OTTLA_CACHE_DIR: join(cwd, 'cache'),
   };
-  const { stdout, stderr } = await run(join(installed, 'env/bin/gradle'), args, { cwd, env, timeoutMs });
+  const { stdout, stderr } = await run(gradle, args, { cwd, env, timeoutMs });
   return stdout + stderr;
 }
 

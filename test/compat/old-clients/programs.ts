@@ -9,10 +9,12 @@ import { join } from 'node:path';
 import { runOrThrow } from '../../support/processes.ts';
 import {
   cached,
+  condaProgram,
   downloadJars,
   firstMissing,
   JAVA_LINT,
   JAVA_REQUIREMENTS,
+  MICROMAMBA,
   prepareGo,
   preparePython,
   type Toolchain,
@@ -21,14 +23,18 @@ import {
 const here = import.meta.dirname;
 const textOf = (path: string): string => readFileSync(path, 'utf8');
 
+/** The SASL code of these clients calls `Subject.getSubject`, which throws since Java 23. */
+const OLD_JAVA = '17';
+
 /** The first class is the main one. */
 async function javaCommand(version: string, classNames: readonly string[]): Promise<string[]> {
   const jars = await downloadJars('old-client-jars', 'pom.xml', join(here, 'java'), { 'kafka.version': version });
   const sources = classNames.map((name) => join(here, 'java', `${name}.java`));
-  const classes = await cached('old-client', [version, ...sources.map(textOf)], async (path) => {
-    await runOrThrow('javac', [...JAVA_LINT, '-d', path, '-cp', jars, ...sources]);
+  const classes = await cached('old-client', [version, OLD_JAVA, ...sources.map(textOf)], async (path) => {
+    await runOrThrow('javac', [...JAVA_LINT, '--release', OLD_JAVA, '-d', path, '-cp', jars, ...sources]);
   });
-  return ['java', '-XX:TieredStopAtLevel=1', '-XX:+UseSerialGC', '-cp', `${classes}:${jars}`, classNames[0]!];
+  const java = await condaProgram(`openjdk=${OLD_JAVA}`, 'java');
+  return [java, '-XX:TieredStopAtLevel=1', '-XX:+UseSerialGC', '-cp', `${classes}:${jars}`, classNames[0]!];
 }
 
 async function kafkaNodeCommand(): Promise<string[]> {
@@ -45,7 +51,7 @@ async function kafkaNodeCommand(): Promise<string[]> {
 }
 
 export async function preparePrograms(): Promise<Toolchain<Record<string, readonly string[]>>> {
-  const what = await firstMissing(JAVA_REQUIREMENTS);
+  const what = await firstMissing([...JAVA_REQUIREMENTS, MICROMAMBA]);
   if (what !== null) return { kind: 'missing', what };
   const [python, go, kafkaNode] = await Promise.all([
     preparePython(join(here, 'python', 'requirements.txt')),
