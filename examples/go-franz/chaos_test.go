@@ -49,7 +49,7 @@ func TestNoOrderIsLostUnderChaos(t *testing.T) {
 	// The end of the test's context kills the process, and Wait reports each kill as an error.
 	t.Cleanup(func() { _ = billing.Wait() })
 
-	chaos := kafka.Chaos(ottlatest.ChaosOptions{Seed: ottlatest.Ptr(7), Crash: func(moment ottlatest.CrashMoment) error {
+	chaos := kafka.Chaos(ottlatest.ChaosOptions{Seed: new(7), Crash: func(moment ottlatest.CrashMoment) error {
 		t.Log(moment.Description)
 		if err := billing.Process.Kill(); err != nil {
 			return err

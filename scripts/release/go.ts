@@ -75,7 +75,7 @@ function checkWithGo(module: string, proxy: string): void {
     writeFileSync(join(cwd, 'go.mod'), 'module check\n');
     for (const command of [`get ${module}@${version}`, `build ${module}/...`]) {
       const { status, error, stderr } = spawnSync('go', command.split(' '), { cwd, env, encoding: 'utf8' });
-      if (error !== undefined) throw new Error(`Cannot run go (${error.message}). Install Go 1.22 or later.`);
+      if (error !== undefined) throw new Error(`Cannot run go (${error.message}). Install Go 1.27 or later.`);
       if (status !== 0) throw new Error(`"go ${command}" failed:\n${stderr}`);
     }
   } finally {

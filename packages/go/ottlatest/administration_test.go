@@ -26,7 +26,7 @@ func TestATopicIsTrimmedAndEmptied(t *testing.T) {
 	kafka.CreateTopic("trimmed", 1, Seed(numbered(now)...))
 	equal(t, kafka.TrimTopic("trimmed", TrimOptions{To: Latest(), DryRun: true})[0].Deleted, 4)
 	equal(t, kafka.TrimTopic("trimmed", TrimOptions{To: AtOffset(1)}), []TrimmedPartition{{0, 1, 1}})
-	kafka.TrimTopic("trimmed", TrimOptions{To: AtTime(now.Add(2 * time.Second)), Partition: Ptr(0)})
+	kafka.TrimTopic("trimmed", TrimOptions{To: AtTime(now.Add(2 * time.Second)), Partition: new(0)})
 	for _, target := range []SeekTarget{{}, ShiftBy(1)} {
 		failsWith(t, errorOf(shared.TrimTopic(ctx, "trimmed", TrimOptions{To: target})), CodeInvalidArgument)
 	}
@@ -61,7 +61,7 @@ func TestAnOpenTransactionIsListedAndAborted(t *testing.T) {
 	open := kafka.Transactions()[0]
 	equal(t, []any{open.TransactionalID, open.State, open.Timeout}, []any{"billing-1", "Ongoing", 10 * time.Minute})
 	equal(t, open.Partitions, []TransactionPartition{{Topic: "orders"}})
-	failsWith(t, kafka.Broker().AbortHangingTransaction(ctx, TransactionPartition{"orders", 0, Ptr[int64](0)}), CodeNotFound)
+	failsWith(t, kafka.Broker().AbortHangingTransaction(ctx, TransactionPartition{"orders", 0, new(int64(0))}), CodeNotFound)
 	kafka.AbortTransaction("billing-1")
 	equal(t, kafka.Transactions(), []OpenTransaction{})
 }

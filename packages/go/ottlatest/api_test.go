@@ -55,9 +55,9 @@ func TestRecordsKeepEveryByte(t *testing.T) {
 
 func TestRecordsAreSelectedAndAwaited(t *testing.T) {
 	kafka := useShared(t)
-	kafka.Produce("orders", NewRecord{Value: "a", Partition: Ptr(0)}, NewRecord{Value: "b", Partition: Ptr(2)}, NewRecord{Value: "c", Partition: Ptr(2)})
-	equal(t, texts(kafka.RecordsWith("orders", RecordsOptions{Partition: Ptr(0)})), []string{"a"})
-	equal(t, texts(kafka.RecordsWith("orders", RecordsOptions{Partition: Ptr(2), Max: 1, Uncommitted: true})), []string{"b"})
+	kafka.Produce("orders", NewRecord{Value: "a", Partition: new(0)}, NewRecord{Value: "b", Partition: new(2)}, NewRecord{Value: "c", Partition: new(2)})
+	equal(t, texts(kafka.RecordsWith("orders", RecordsOptions{Partition: new(0)})), []string{"a"})
+	equal(t, texts(kafka.RecordsWith("orders", RecordsOptions{Partition: new(2), Max: 1, Uncommitted: true})), []string{"b"})
 	failsWith(t, errorOf(shared.Records(ctx, "orders", RecordsOptions{AtLeast: 4, Timeout: time.Millisecond})), CodeTimeout)
 
 	time.AfterFunc(100*time.Millisecond, func() { must(shared.Produce(ctx, "orders", NewRecord{Value: "d"})) })
@@ -104,7 +104,7 @@ func TestGroupsWithAnyID(t *testing.T) {
 		equal(t, group.ID, id)
 		equal(t, group.Lag, 1)
 	}
-	failsWith(t, shared.WaitFor(ctx, Condition{Group: "billing", Lag: Ptr(0), Timeout: time.Millisecond}), CodeTimeout)
+	failsWith(t, shared.WaitFor(ctx, Condition{Group: "billing", Lag: new(0), Timeout: time.Millisecond}), CodeTimeout)
 	tea := kafka.Records("prices")[0]
 	for _, target := range []SeekTarget{AtOffset(tea.Offset), AtTime(tea.Timestamp)} {
 		equal(t, *kafka.SeekGroup("billing", SeekOptions{To: target})[0].CommittedOffset, tea.Offset)

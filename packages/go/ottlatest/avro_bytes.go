@@ -101,8 +101,7 @@ func jsonFields(root reflect.Type) []reflect.StructField {
 	for queue := []reflect.Type{root}; len(queue) > 0; queue = queue[1:] {
 		owner := queue[0]
 		visited[owner] = true
-		for index := range owner.NumField() {
-			field := owner.Field(index)
+		for field := range owner.Fields() {
 			name, _, _ := strings.Cut(field.Tag.Get("json"), ",")
 			inner := field.Type
 			if inner.Kind() == reflect.Pointer {

@@ -7,7 +7,7 @@ import (
 
 // ChaosOptions describes a run of chaos. The zero value affects all clients with every kind that the cluster allows.
 type ChaosOptions struct {
-	// Seed fixes the schedule, as in Ptr(7). It defaults to a random one.
+	// Seed fixes the schedule, as in new(7). It defaults to a random one.
 	Seed *int `json:"seed,omitempty"`
 	// ClientID, Group and Topic narrow the run to some clients.
 	ClientID  string         `json:"clientId,omitempty"`

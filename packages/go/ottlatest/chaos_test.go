@@ -33,7 +33,7 @@ func TestAFailedCrashEndsChaos(t *testing.T) {
 	} {
 		t.Run(message, func(t *testing.T) {
 			kafka := useShared(t)
-			chaos := kafka.Chaos(ChaosOptions{Seed: Ptr(7), Kinds: []ChaosKind{ChaosCrash}, Crash: crash})
+			chaos := kafka.Chaos(ChaosOptions{Seed: new(7), Kinds: []ChaosKind{ChaosCrash}, Crash: crash})
 			commitUntilAFault(t, kafka, chaos)
 			eventually(t, "chaos has stopped", func() bool { return chaos.Report().State == "stopped" })
 			contains(t, errorOf(chaos.stop(StopChaosOptions{AfterFaults: 1000})).Error(), message)
@@ -42,7 +42,7 @@ func TestAFailedCrashEndsChaos(t *testing.T) {
 }
 
 func TestChaosEndsWithItsTest(t *testing.T) {
-	options := ChaosOptions{Seed: Ptr(0), Intensity: IntensityHarsh, Crash: func(CrashMoment) error { return nil }}
+	options := ChaosOptions{Seed: new(0), Intensity: IntensityHarsh, Crash: func(CrashMoment) error { return nil }}
 	t.Run("without a stop", func(t *testing.T) {
 		chaos := useShared(t).Chaos(options)
 		failsWith(t, errorOf(chaos.stop(StopChaosOptions{AfterFaults: -1})), CodeInvalidArgument)

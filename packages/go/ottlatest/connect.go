@@ -60,7 +60,7 @@ func newRemote(config *tls.Config) *Broker {
 
 func connectByAddress(ctx context.Context, options ConnectOptions) (*Broker, error) {
 	var addresses, schemes []string
-	for _, entry := range strings.Split(options.Bootstrap, ",") {
+	for entry := range strings.SplitSeq(options.Bootstrap, ",") {
 		match := addressSyntax.FindStringSubmatch(strings.TrimSpace(entry))
 		if match == nil {
 			// The entry is not quoted, because a URL may hold a password.
@@ -122,6 +122,6 @@ func (b *Broker) identify(ctx context.Context) error {
 }
 
 func hasCode(err error, code Code) bool {
-	var failure *Error
-	return errors.As(err, &failure) && failure.Code == code
+	failure, ok := errors.AsType[*Error](err)
+	return ok && failure.Code == code
 }

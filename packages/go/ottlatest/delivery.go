@@ -44,7 +44,7 @@ func (b *Broker) VerifyDelivery(ctx context.Context, check DeliveryCheck) (Deliv
 	}{DeliveryCheck: check}
 	// A query without rows usually gives a nil slice, which means that nothing arrived.
 	if len(check.To) == 0 || check.IDs != nil {
-		body.IDs = Ptr(append([]string{}, check.IDs...))
+		body.IDs = new(append([]string{}, check.IDs...))
 	}
 	return fetch[DeliveryReport](ctx, b, post("delivery", "verify").withBody(body))
 }

@@ -16,5 +16,7 @@
 // expected to fail.
 package ottlatest
 
-// Ptr returns a pointer to the value. It fills the optional fields for which 0 is a valid value, such as a partition.
-func Ptr[T any](value T) *T { return &value }
+// Ptr returns a pointer to the value, as new(value) does.
+//
+//go:fix inline
+func Ptr[T any](value T) *T { return new(value) }

@@ -46,14 +46,14 @@ func TestAPageHasColumnsMatchesAndFailures(t *testing.T) {
 	kafka := useSales(t)
 	options := PageOptions{Filter: largeSale, OldestFirst: true, Columns: []string{"value.total", "value.note"}}
 	page := must(shared.BrowseRecords(ctx, "sales", options))
-	equal(t, page.Records[0].Columns, []*string{Ptr("20"), nil})
+	equal(t, page.Records[0].Columns, []*string{new("20"), nil})
 	contains(t, page.Failures.Reasons[0].Reason, "total")
 	equal(t, must(shared.BrowseRecords(ctx, "sales", PageOptions{Search: "müller"})).Records[0].Match.Text, "Müller")
 	equal(t, must(shared.ExportRecords(ctx, "sales", ExportOptions{PageOptions: options})).Count, 2)
 
 	kafka.Produce("sales", sales()...)
 	tail := must(shared.TailRecords(ctx, "sales", TailOptions{Position: page.Position, Filter: largeSale, Columns: []string{"key"}}))
-	equal(t, tail.Records[1].Columns, []*string{Ptr("1")})
+	equal(t, tail.Records[1].Columns, []*string{new("1")})
 	equal(t, tail.Failures.Count, 1)
 }
 
@@ -64,7 +64,7 @@ func TestMatchesAreCopiedWithTheirKeysAndHeaders(t *testing.T) {
 	equal(t, kafka.CopyRecords("sales", CopyOptions{To: "orders", Since: yesterday, DryRun: true}).Copied, 4)
 	result := kafka.CopyRecords("sales", CopyOptions{To: "orders", Filter: largeSale, KeepPartitions: true})
 	equal(t, []int64{result.Copied, result.Scanned, result.Failures.Count}, []int64{2, 4, 1})
-	copies := kafka.RecordsWith("orders", RecordsOptions{Partition: Ptr(0)})
+	copies := kafka.RecordsWith("orders", RecordsOptions{Partition: new(0)})
 	equal(t, []any{len(copies), string(copies[1].Key), copies[1].Header("source")}, []any{2, "3", "tést"})
 }
 

@@ -73,8 +73,7 @@ func (c *Chaos) StopWith(options StopChaosOptions) ChaosReport {
 func (c *Chaos) stop(options StopChaosOptions) (ChaosReport, error) {
 	report, err := c.kafka.broker.StopChaos(context.Background(), c.ID, options)
 	// After an invalid argument the run continues, so the crashes would never end.
-	var failure *Error
-	if errors.As(err, &failure) && failure.Code == CodeInvalidArgument {
+	if hasCode(err, CodeInvalidArgument) {
 		return report, err
 	}
 	c.crashes.Wait()

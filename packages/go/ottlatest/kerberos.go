@@ -29,7 +29,7 @@ type KerberosUser struct {
 	KeytabFile string `json:"keytabFile"`
 }
 
-// KDCChange is a change of the test KDC, such as KDCChange{Running: Ptr(false)}. A nil field keeps its value.
+// KDCChange is a change of the test KDC, such as KDCChange{Running: new(false)}. A nil field keeps its value.
 type KDCChange struct {
 	// Running stops the KDC, or starts it again on the same port.
 	Running *bool

@@ -18,8 +18,8 @@ func TestKerberosStartsAKDCThatCanBeChanged(t *testing.T) {
 	}
 
 	want := KDCStatus{files.Realm, files.KDCAddress, false, time.Minute, time.Hour, -time.Second}
-	equal(t, kafka.ChangeKDC(KDCChange{Ptr(false), Ptr(time.Minute), Ptr(time.Hour), Ptr(-time.Second)}), want)
-	kafka.ChangeKDC(KDCChange{Running: Ptr(true), RenewLifetime: Ptr(time.Duration(0))})
+	equal(t, kafka.ChangeKDC(KDCChange{new(false), new(time.Minute), new(time.Hour), new(-time.Second)}), want)
+	kafka.ChangeKDC(KDCChange{Running: new(true), RenewLifetime: new(time.Duration(0))})
 	want.Running, want.RenewLifetime = true, 0
 	equal(t, kafka.KDC(), want)
 	must(net.Dial("tcp", files.KDCAddress)).Close()

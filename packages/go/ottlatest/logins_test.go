@@ -11,16 +11,16 @@ import (
 func TestChangeLoginsSendsOnlyTheFieldsThatAreSet(t *testing.T) {
 	t.Parallel()
 	kafka := Start(t, User("alice", "secret"))
-	kafka.ChangeLogins(LoginChange{SessionLifetime: Ptr(time.Minute)})
-	equal(t, kafka.ChangeLogins(LoginChange{RefuseRenewals: Ptr(2)}).SessionLifetime, time.Minute)
-	equal(t, kafka.ChangeLogins(LoginChange{SessionLifetime: Ptr(time.Duration(0))}).SessionLifetime, time.Duration(0))
+	kafka.ChangeLogins(LoginChange{SessionLifetime: new(time.Minute)})
+	equal(t, kafka.ChangeLogins(LoginChange{RefuseRenewals: new(2)}).SessionLifetime, time.Minute)
+	equal(t, kafka.ChangeLogins(LoginChange{SessionLifetime: new(time.Duration(0))}).SessionLifetime, time.Duration(0))
 	equal(t, kafka.Logins().RefuseRenewals, 2)
 }
 
 func TestShortenedTokenOpensTheControlAPI(t *testing.T) {
 	t.Parallel()
 	kafka := Start(t, User("alice", "secret"), AWSIAM(), OIDC())
-	kafka.ChangeLogins(LoginChange{TokenLifetime: Ptr(2 * time.Minute)})
+	kafka.ChangeLogins(LoginChange{TokenLifetime: new(2 * time.Minute)})
 	form := url.Values{"grant_type": {"client_credentials"}, "client_id": {"alice"}, "client_secret": {"secret"}}
 	response := must(http.PostForm(kafka.OIDCTokenURL(), form))
 	var token struct {

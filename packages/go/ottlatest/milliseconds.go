@@ -24,14 +24,14 @@ func optionalMs(duration *time.Duration) *int64 {
 	if duration == nil {
 		return nil
 	}
-	return Ptr(duration.Milliseconds())
+	return new(duration.Milliseconds())
 }
 
 func epochMs(instant time.Time) *int64 {
 	if instant.IsZero() {
 		return nil
 	}
-	return Ptr(instant.UnixMilli())
+	return new(instant.UnixMilli())
 }
 
 // roundedTimeOf reads a timestamp that the API has rounded to a float64, which can take it past the largest int64.

@@ -188,8 +188,8 @@ func callMethod(method reflect.Method, target SeekTarget, respond func(*http.Req
 
 func apiMethods() (methods []reflect.Method) {
 	kind := reflect.TypeFor[*Broker]()
-	for i := range kind.NumMethod() {
-		if method := kind.Method(i); method.Type.NumIn() > 1 && method.Type.In(1) == reflect.TypeFor[context.Context]() {
+	for method := range kind.Methods() {
+		if method.Type.NumIn() > 1 && method.Type.In(1) == reflect.TypeFor[context.Context]() {
 			methods = append(methods, method)
 		}
 	}

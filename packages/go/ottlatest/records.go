@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"reflect"
+	"slices"
 	"time"
 	"unicode/utf8"
 )
@@ -203,9 +204,9 @@ func (r Record) JSON(target any) error {
 
 // Header returns the value of the last header with this name as a string, or "" if there is none.
 func (r Record) Header(name string) string {
-	for i := len(r.Headers) - 1; i >= 0; i-- {
-		if r.Headers[i].Name == name {
-			return string(r.Headers[i].Value)
+	for _, header := range slices.Backward(r.Headers) {
+		if header.Name == name {
+			return string(header.Value)
 		}
 	}
 	return ""

@@ -2,7 +2,6 @@ package ottlatest
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"strings"
 	"testing"
@@ -53,8 +52,7 @@ func (b *Broker) UseWith(t testing.TB, options ResetOptions) *Kafka {
 	b.reserve(t)
 	kafka := b.bind(t, "")
 	// After Connect, the brokers may not form a local cluster, and then no test can have disrupted them.
-	var refusal *Error
-	if err := b.Recover(context.Background()); !errors.As(err, &refusal) || refusal.Code != CodeNotEnabled {
+	if err := b.Recover(context.Background()); !hasCode(err, CodeNotEnabled) {
 		kafka.check(err)
 	}
 	kafka.check(b.Reset(context.Background(), options))
@@ -104,7 +102,7 @@ func (b *Broker) logFindings(t testing.TB) {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(context.Background(), explainTimeout)
 	defer cancel()
-	explanation, err := b.Explain(ctx, ExplainOptions{Relevant: Ptr(true)})
+	explanation, err := b.Explain(ctx, ExplainOptions{Relevant: new(true)})
 	if err == nil && explanation.Text != "" {
 		t.Logf("Ottla's findings:\n%s", explanation.Text)
 	} else if err != nil && ctx.Err() != nil {

@@ -1,5 +1,3 @@
-//go:build go1.25
-
 package ottlatest
 
 import (
@@ -28,10 +26,7 @@ func TestAFailedTestWithAFakeClockLogsOnlyItsOwnEvents(t *testing.T) {
 		return
 	}
 	t.Parallel()
-	child := asChild(t)
-	// The module's Go version selects older timers, which synctest refuses.
-	child.Env = append(child.Env, "GODEBUG=asynctimerchan=0")
-	output, _ := child.CombinedOutput()
+	output, _ := asChild(t).CombinedOutput()
 	contains(t, string(output), "topic own-past", "topic own-future")
 	equal(t, strings.Contains(string(output), "other-"), false)
 }

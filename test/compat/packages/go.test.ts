@@ -69,7 +69,7 @@ describe.skipIf(what !== null)(title, { timeout: TIMEOUT_MS }, () => {
   function newProject(name: string, module: string, variables: NodeJS.ProcessEnv) {
     const cwd = join(root, name);
     mkdirSync(cwd);
-    writeFileSync(join(cwd, 'go.mod'), 'module shop\n\ngo 1.22\n');
+    writeFileSync(join(cwd, 'go.mod'), 'module shop\n\ngo 1.27\n');
     writeFileSync(
       join(cwd, 'shop_test.go'),
       /```go\n(package .*?)```/s.exec(page)![1]!.replace(/[^"]+(?=\/ottlatest")/, module),
