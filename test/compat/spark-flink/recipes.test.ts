@@ -76,7 +76,7 @@ describe.skipIf(java.kind === 'missing')(suiteTitle('Flink', java), { timeout: T
     async (brokerFlags) => {
       expect(flink.match(/<dependency>.*/g)).toEqual(read(here, 'pom-flink.xml').match(/<dependency>.*/g));
       const jars = await downloadJars('flink-jars', 'pom-flink.xml', here);
-      expect(jars).toContain('/kafka-clients-3.9.');
+      expect(jars).toContain('/kafka-clients-4.');
       await follow(flink, { brokerFlags, lib: dirname(jars.split(':')[0]) });
     },
   );
