@@ -90,7 +90,7 @@ function pythonSections(options: readonly Option[]): string[] {
     ...[...parameters, 'log_level: str | None = None', 'start_timeout: Duration = 120'].map(
       (each) => `        ${each},`,
     ),
-    '    ) -> "Broker":',
+    '    ) -> Broker:',
     ...docstring(
       'Returns when the broker serves, or raises a `StartError`. Use the result in a `with` block, or call `stop`.',
       '        ',

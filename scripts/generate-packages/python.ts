@@ -28,7 +28,7 @@ export function pythonFiles(api: Api): Files {
         'from .. import models',
         'from .._acls import AclRules, encode_acls',
         'from .._conversions import Duration, Time, duration_ms, epoch_ms, exact_settings, names',
-        'from .._counterpart import Counterpart, Target_co, awaitable',
+        'from .._counterpart import Counterpart, awaitable',
         'from .._event_loop import refuse_to_block',
         'from .._http import NULL',
         'from .._schemas import NewReference, SchemaSource, encode_references, encode_source',
@@ -37,7 +37,7 @@ export function pythonFiles(api: Api): Files {
       [
         '__tracebackhide__ = True',
         `class PlainApi(BaseApi):\n${plain.map((operation) => methodSource(operation, models)).join('\n\n')}`,
-        `class AsyncPlainApi(Counterpart[Target_co]):\n${coroutines.join('\n')}`,
+        `class AsyncPlainApi[Target](Counterpart[Target]):\n${coroutines.join('\n')}`,
       ].join('\n\n\n'),
     ),
   };

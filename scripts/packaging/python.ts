@@ -12,7 +12,7 @@ function run(command: string, args: readonly string[], env: NodeJS.ProcessEnv): 
   if (status === 0) return;
   const cause = error?.message ?? `${stdout}${stderr}`;
   throw new Error(
-    `Building the wheel needs Python 3.10 or later with venv. "${command} ${args.join(' ')}" failed:\n${cause}`,
+    `Building the wheel needs Python 3.15 or later with venv. "${command} ${args.join(' ')}" failed:\n${cause}`,
   );
 }
 

@@ -36,7 +36,7 @@ function checkReplaceable(out: string): void {
 function checkTools({ hasMaven }: ReleaseOptions): void {
   const tools = {
     npm: ['npm', '--version'],
-    'Python 3.10 or later with venv': [PYTHON, '-c', 'import ensurepip, sys; assert sys.version_info >= (3, 10)'],
+    'Python 3.15 or later with venv': [PYTHON, '-c', 'import ensurepip, sys; assert sys.version_info >= (3, 15)'],
     ...(hasMaven && { 'Maven and a JDK': ['mvn', '--version'] }),
     Go: ['go', 'version'],
     'Rust from rustup': ['cargo', '--version'],

@@ -1,7 +1,7 @@
 import dataclasses
 import json
 import pickle
-from datetime import datetime, timedelta, timezone
+from datetime import UTC, datetime, timedelta
 
 import confluent_kafka
 import pytest
@@ -11,7 +11,7 @@ from ottla import models
 
 
 def test_records_keep_every_byte(ottla):
-    time = datetime(2040, 1, 2, tzinfo=timezone.utc)
+    time = datetime(2040, 1, 2, tzinfo=UTC)
     ottla.create_topic("orders", partitions=3, configs={"message.timestamp.after.max.ms": 2**63 - 1})
     headers = [("a", "1"), ("a", b"\xff"), ("b", None)]
     positions = ottla.produce(

@@ -5,7 +5,7 @@ from enum import Enum
 from support import fails
 
 
-class Name(str, Enum):
+class Name(str, Enum):  # noqa: UP042 (unlike a StrEnum, its str() is not its value)
     ORDERS = "orders"
 
 

@@ -1,7 +1,5 @@
 """The API for asyncio. Each coroutine runs the method of the same name in a thread, and can be cancelled."""
 
-from __future__ import annotations
-
 import functools
 from collections.abc import Callable, Coroutine
 from typing import Any, Concatenate, cast
@@ -9,14 +7,14 @@ from typing import Any, Concatenate, cast
 from ._chaos import Chaos, Crash, check_crash
 from ._control import ControlApi
 from ._control.plain import AsyncPlainApi
-from ._counterpart import Arguments, Counterpart, Target_co, awaitable
+from ._counterpart import Counterpart, awaitable
 from ._event_loop import on_this_loop, run_in_thread
 from ._faults import Fault
 
 __tracebackhide__ = True
 
 
-def _with_async_fault(
+def _with_async_fault[**Arguments](
     method: Callable[Concatenate[ControlApi, Arguments], Fault],
 ) -> Callable[Concatenate[Counterpart[ControlApi], Arguments], Coroutine[Any, Any, AsyncFault]]:
     @functools.wraps(method)
@@ -26,7 +24,7 @@ def _with_async_fault(
     return call
 
 
-def _with_async_chaos(
+def _with_async_chaos[**Arguments](
     method: Callable[Concatenate[ControlApi, Arguments], Chaos],
 ) -> Callable[Concatenate[Counterpart[ControlApi], Arguments], Coroutine[Any, Any, AsyncChaos]]:
     @functools.wraps(method)
@@ -77,7 +75,7 @@ class AsyncChaos(Counterpart[Chaos]):
         await run_in_thread(lambda: self.sync.__exit__(error_type))
 
 
-class AsyncControlApi(AsyncPlainApi[Target_co]):
+class AsyncControlApi[Target](AsyncPlainApi[Target]):
     """Adds the coroutines of the hand-written methods."""
 
     fault = _with_async_fault(ControlApi.fault)

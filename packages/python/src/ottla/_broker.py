@@ -9,7 +9,7 @@ from ._aio import AsyncControlApi
 from ._client_configs import ClientSettings
 from ._control import ControlApi
 from ._conversions import Duration, Settings, decode, duration_ms, exact_settings, to_json, without_none
-from ._counterpart import Arguments, awaitable
+from ._counterpart import awaitable
 from ._errors import OttlaError, StartError
 from ._event_loop import run_in_thread
 from ._http import ControlPort
@@ -101,7 +101,7 @@ class Broker(ControlApi):
         acls: AclRules | None = None,
         log_level: str | None = None,
         start_timeout: Duration = 120,
-    ) -> "Broker":
+    ) -> Broker:
         """Returns when the broker serves, or raises a `StartError`. Use the result in a `with` block, or call `stop`.
 
         Args:
@@ -213,7 +213,7 @@ class Broker(ControlApi):
         ca: str | None = None,
         username: str | None = None,
         password: str | None = None,
-    ) -> "Broker":
+    ) -> Broker:
         """Returns a broker that is already running. `stop` leaves it running, and `log` is empty.
 
         Args:
@@ -226,7 +226,7 @@ class Broker(ControlApi):
         return Broker(find_broker(bootstrap, tls=tls, ca=ca, username=username, password=password), {})
 
     @property
-    def aio(self) -> "AsyncBroker":
+    def aio(self) -> AsyncBroker:
         """The same broker, with coroutines as methods."""
         return AsyncBroker(self)
 
@@ -285,7 +285,7 @@ class Broker(ControlApi):
         if self._process is not None:
             self._process.stop()
 
-    def __enter__(self) -> "Broker":
+    def __enter__(self) -> Broker:
         return self
 
     def __exit__(self, *_: object) -> None:
@@ -295,9 +295,11 @@ class Broker(ControlApi):
         return f"<Broker {self.bootstrap_servers}>"
 
 
-def _with_async_broker(start: Callable[Arguments, Broker]) -> Callable[Arguments, Coroutine[Any, Any, "AsyncBroker"]]:
+def _with_async_broker[**Arguments](
+    start: Callable[Arguments, Broker],
+) -> Callable[Arguments, Coroutine[Any, Any, AsyncBroker]]:
     @functools.wraps(start)
-    async def call(*args: Arguments.args, **kwargs: Arguments.kwargs) -> "AsyncBroker":
+    async def call(*args: Arguments.args, **kwargs: Arguments.kwargs) -> AsyncBroker:
         return AsyncBroker(await run_in_thread(lambda: start(*args, **kwargs), discard=Broker.stop))
 
     return call
@@ -343,7 +345,7 @@ class AsyncBroker(AsyncControlApi[Broker]):
     connect = staticmethod(_with_async_broker(Broker.connect))
     stop = awaitable(Broker.stop)
 
-    async def __aenter__(self) -> "AsyncBroker":
+    async def __aenter__(self) -> AsyncBroker:
         return self
 
     async def __aexit__(self, *_: object) -> None:

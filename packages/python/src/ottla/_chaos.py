@@ -101,7 +101,7 @@ class Chaos:
                 raise
             self._port.call("finishCrash", object, id=self.id, number=wait.moment.number)
 
-    def __enter__(self) -> "Chaos":
+    def __enter__(self) -> Chaos:
         return self
 
     def __exit__(self, error_type: type[BaseException] | None, *_: object) -> None:

@@ -7,7 +7,7 @@ import math
 from collections.abc import Iterable, Mapping
 from datetime import datetime, timedelta
 from numbers import Integral
-from types import NoneType, UnionType
+from types import NoneType
 from typing import Any, Union, get_args, get_origin
 
 from ._errors import invalid_argument
@@ -101,7 +101,7 @@ def decode(kind: Any, value: Any) -> Any:
         return [decode(item, each) for each in value]
     if origin is dict:
         return {name: decode(get_args(kind)[1], each) for name, each in value.items()}
-    if origin in (Union, UnionType):
+    if origin is Union:
         return decode(next(each for each in get_args(kind) if each is not NoneType), value)
     if isinstance(kind, type) and dataclasses.is_dataclass(kind):
         fields = dataclasses.fields(kind)

@@ -2,25 +2,20 @@
 
 import functools
 from collections.abc import Callable, Coroutine
-from typing import Any, Concatenate, Generic, ParamSpec, TypeVar
+from typing import Any, Concatenate, Final
 
 from ._event_loop import run_in_thread
 
 __tracebackhide__ = True
 
-Arguments = ParamSpec("Arguments")
-Result = TypeVar("Result")
-Target = TypeVar("Target")
-Target_co = TypeVar("Target_co", covariant=True)
 
-
-class Counterpart(Generic[Target_co]):
-    def __init__(self, sync: Target_co) -> None:
-        self.sync = sync
+class Counterpart[Target]:
+    def __init__(self, sync: Target) -> None:
+        self.sync: Final = sync
         """The same object with blocking methods."""
 
 
-def awaitable(
+def awaitable[Target, **Arguments, Result](
     method: Callable[Concatenate[Target, Arguments], Result],
 ) -> Callable[Concatenate[Counterpart[Target], Arguments], Coroutine[Any, Any, Result]]:
     @functools.wraps(method)

@@ -8,14 +8,10 @@ import threading
 from collections.abc import Callable
 from concurrent.futures import Future
 from contextvars import ContextVar, copy_context
-from typing import TypeVar
 
 from ._errors import OttlaError
 
 __tracebackhide__ = True
-
-Argument = TypeVar("Argument")
-Result = TypeVar("Result")
 
 _cancellation: ContextVar[Future[None] | None] = ContextVar("ottla_cancellation", default=None)
 
@@ -42,7 +38,7 @@ def close_on_cancel(connection: socket.socket) -> None:
         cancellation.add_done_callback(shut_down)
 
 
-def on_this_loop(callback: Callable[[Argument], object]) -> Callable[[Argument], None]:
+def on_this_loop[Argument](callback: Callable[[Argument], object]) -> Callable[[Argument], None]:
     """Returns a function with which another thread runs the callback on the current loop, and waits for its end."""
     loop = asyncio.get_running_loop()
 
@@ -55,7 +51,7 @@ def on_this_loop(callback: Callable[[Argument], object]) -> Callable[[Argument],
     return lambda argument: context.run(asyncio.run_coroutine_threadsafe, run(argument), loop).result()
 
 
-async def run_in_thread(call: Callable[[], Result], discard: Callable[[Result], None] | None = None) -> Result:
+async def run_in_thread[Result](call: Callable[[], Result], discard: Callable[[Result], None] | None = None) -> Result:
     """Runs a blocking call. If the caller is cancelled, `discard` receives the result that nobody will use.
 
     The call has its own thread, because long waits would fill the loop's executor, which also resolves host names.

@@ -40,7 +40,7 @@ class Fault:
         """Removes the fault, and lets its held and delayed requests continue."""
         self._port.call("removeFault", object, id=self.id)
 
-    def __enter__(self) -> "Fault":
+    def __enter__(self) -> Fault:
         return self
 
     def __exit__(self, error_type: type[BaseException] | None, *_: object) -> None:

@@ -9,7 +9,7 @@ import json
 import re
 import ssl
 import warnings
-from typing import Any, TypeVar, cast
+from typing import Any, cast
 from urllib.parse import quote, urlencode, urlsplit
 
 from ._connection import new_connection
@@ -21,8 +21,6 @@ from ._routes import ROUTES
 
 # pytest then shows a failure at the test's own line.
 __tracebackhide__ = True
-
-Result = TypeVar("Result")
 
 # The time that the broker may take beyond the wait that the caller asked for.
 _RESPONSE_TIMEOUT_SECONDS = 120
@@ -45,7 +43,7 @@ class ControlPort:
         self._address = urlsplit(url).netloc
         self._headers = without_none({"Authorization": authorization, "Content-Type": "application/json"})
 
-    def call(self, operation: str, result: type[Result], /, **fields: Any) -> Result:
+    def call[Result](self, operation: str, result: type[Result], /, **fields: Any) -> Result:
         """Runs an operation. Its fields are given in snake case, and those that are None are left out."""
         method, template = ROUTES[operation]
         given = without_none({camel_case(name): value for name, value in fields.items()})

@@ -5,7 +5,7 @@ import sys
 import threading
 
 _lock = threading.Lock()
-_open: set["Lifeline"] = set()
+_open: set[Lifeline] = set()
 
 
 class Lifeline:

@@ -25,10 +25,8 @@ _POLL_INTERVAL_SECONDS = 0.005
 # With its own process group, the broker survives Ctrl-C in a debugger, and still serves while fixtures are torn down.
 if sys.platform == "win32":
     _OWN_GROUP: dict[str, Any] = {"creationflags": subprocess.CREATE_NEW_PROCESS_GROUP}
-elif sys.version_info >= (3, 11):
-    _OWN_GROUP: dict[str, Any] = {"process_group": 0}
 else:
-    _OWN_GROUP: dict[str, Any] = {"start_new_session": True}
+    _OWN_GROUP: dict[str, Any] = {"process_group": 0}
 
 
 class BrokerProcess:

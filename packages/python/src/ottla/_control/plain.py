@@ -7,7 +7,7 @@ from typing import Literal
 from .. import models
 from .._acls import AclRules, encode_acls
 from .._conversions import Duration, Time, duration_ms, epoch_ms, exact_settings, names
-from .._counterpart import Counterpart, Target_co, awaitable
+from .._counterpart import Counterpart, awaitable
 from .._event_loop import refuse_to_block
 from .._http import NULL
 from .._schemas import NewReference, SchemaSource, encode_references, encode_source
@@ -779,7 +779,7 @@ class PlainApi(BaseApi):
         return self._port.call("listSnapshots", list[models.Snapshot])
 
 
-class AsyncPlainApi(Counterpart[Target_co]):
+class AsyncPlainApi[Target](Counterpart[Target]):
     info = awaitable(PlainApi.info)
     topics = awaitable(PlainApi.topics)
     create_topic = awaitable(PlainApi.create_topic)
