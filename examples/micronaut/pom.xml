@@ -12,8 +12,8 @@
   <version>1.0.0</version>
 
   <properties>
-    <jdk.version>17</jdk.version>
-    <release.version>17</release.version>
+    <jdk.version>25</jdk.version>
+    <release.version>25</release.version>
     <micronaut.test.resources.enabled>false</micronaut.test.resources.enabled>
     <!-- `npm run package` builds this Maven repository. -->
     <ottla.repository>${project.baseUri}../../dist/packages/maven</ottla.repository>

@@ -12,7 +12,7 @@
   <version>1.0.0</version>
 
   <properties>
-    <java.version>17</java.version>
+    <java.version>25</java.version>
     <!-- `npm run package` builds this Maven repository. -->
     <ottla.repository>${project.baseUri}../../dist/packages/maven</ottla.repository>
   </properties>

@@ -179,7 +179,7 @@ function runMaven(folder: string, hasJavadoc: boolean): void {
     // On Windows, mvn is a batch file.
     shell: process.platform === 'win32',
   });
-  if (error !== undefined) throw new Error(`Cannot run mvn (${error.message}). Install Maven and JDK 17 or later.`);
+  if (error !== undefined) throw new Error(`Cannot run mvn (${error.message}). Install Maven and JDK 25 or later.`);
   if (status !== 0) throw new Error('Maven could not build packages/java. Its output is above.');
 }
 

@@ -10,11 +10,10 @@
     <profile>
       <id>checkstyle</id>
       <dependencies>
-        <!-- Checkstyle 13 needs JDK 21. -->
         <dependency>
           <groupId>com.puppycrawl.tools</groupId>
           <artifactId>checkstyle</artifactId>
-          <version>12.3.1</version>
+          <version>14.4.0</version>
         </dependency>
       </dependencies>
     </profile>

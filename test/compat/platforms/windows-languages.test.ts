@@ -1,12 +1,12 @@
 // Starts a broker from Python, Java and Go under Wine. Python and the JDK are conda-forge's builds, and Go cross-compiles.
-import { cpSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
 import { buildArchives } from '../../../scripts/packaging/archives.ts';
 import { buildJava } from '../../../scripts/packaging/java.ts';
 import { builtPackages } from '../../support/packages.ts';
 import { repositoryPath, runOrThrow } from '../../support/processes.ts';
-import { cached, firstMissing, JAVA_REQUIREMENTS, suiteTitle, toolsOf } from '../../support/toolchain.ts';
+import { cached, firstMissing, JAVA_REQUIREMENTS, MICROMAMBA, suiteTitle, toolsOf } from '../../support/toolchain.ts';
 import { pageText } from '../readme/clone.ts';
 import { outputOf } from './smoke.ts';
 import { startWindows, type Windows } from './windows-node.ts';
@@ -17,7 +17,7 @@ const what = await firstMissing([
   ...JAVA_REQUIREMENTS,
   { what: 'go', command: 'go', args: ['version'] },
   { what: 'python3-venv', command: 'python3', args: ['-c', 'import venv, ensurepip'] },
-  { what: 'micromamba', command: 'micromamba', args: ['--version'] },
+  MICROMAMBA,
 ]);
 const toolchain = what === null ? await prepareWine() : ({ kind: 'missing', what } as const);
 
@@ -86,8 +86,10 @@ describe.skipIf(toolchain.kind === 'missing')(
     afterAll(() => windows?.stop());
 
     test("pytest passes the manual's example, and the wheel has the command", async () => {
-      // Later releases query WMI, which does not return under Wine.
-      await install('python=3.11', 'python');
+      // This and the JDK below are conda-forge's latest builds for Windows, which are older than the packages require.
+      await install('python=3.14', 'python');
+      // Without this module, Python does not query WMI, which does not return under Wine.
+      rmSync(join(windows.drive, 'python/DLLs/_wmi.pyd'));
       const { cwd, run } = project('python', {
         PIP_CERT: windows.variables.npm_config_cafile,
         PIP_INDEX_URL: process.env['PIP_INDEX_URL'],
@@ -97,7 +99,7 @@ describe.skipIf(toolchain.kind === 'missing')(
       writeFileSync(join(cwd, 'test_retry.py'), firstBlock('docs/start/python.md', 'python'));
       await run('C:\\python\\python -m venv venv');
       await run(
-        `venv\\Scripts\\pip install --no-compile ${readdirSync(wheels).find((name) => name.endsWith('.whl'))} pytest confluent-kafka`,
+        `venv\\Scripts\\pip install --ignore-requires-python --no-compile ${readdirSync(wheels).find((name) => name.endsWith('.whl'))} pytest confluent-kafka`,
       );
       expect(await run('venv\\Scripts\\pytest')).toContain('= 1 passed');
       expect(await run('venv\\Scripts\\ottla run --topic orders -- venv\\Scripts\\ottla topics')).toContain(
@@ -106,7 +108,8 @@ describe.skipIf(toolchain.kind === 'missing')(
     });
 
     test('Java unpacks a broker, which stops cleanly and keeps its records', async () => {
-      await install('openjdk=21', 'jdk');
+      await install('openjdk=24', 'jdk');
+      vi.stubEnv('MAVEN_ARGS', '-Dmaven.compiler.release=24');
       const { cwd, run } = project('java');
       const out = join(cwd, 'maven');
       await buildJava({ ...packaged, out });
@@ -127,7 +130,7 @@ describe.skipIf(toolchain.kind === 'missing')(
       writeFileSync(join(cwd, 'orders_test.go'), firstBlock('docs/start/go.md', 'go'));
       const module = /^module (\S+)/m.exec(readFileSync(join(repositoryPath, 'packages/go/go.mod'), 'utf8'))![1];
       const required = `require ${module} v0.0.0\nreplace ${module} => ${JSON.stringify(join(repositoryPath, 'packages/go'))}`;
-      writeFileSync(join(cwd, 'go.mod'), `module shop\ngo 1.22\n${required}\n`);
+      writeFileSync(join(cwd, 'go.mod'), `module shop\ngo 1.27\n${required}\n`);
       const options = { cwd, env: { ...process.env, GOOS: 'windows', GOARCH: 'amd64' }, timeoutMs: TIMEOUT_MS };
       await runOrThrow('go', ['build', '-o', 'setup-ottla.exe', `${module}/cmd/install`], options);
       await runOrThrow('go', ['test', '-c', '-o', 'shop.exe'], options);

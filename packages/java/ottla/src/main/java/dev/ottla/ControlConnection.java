@@ -126,6 +126,7 @@ final class ControlConnection {
   private Object exchange(String method, String path, byte[] body, long waitMs, CompletableFuture<HttpURLConnection> sent) {
     try {
       // java.net.URI would reject the square brackets of a segment.
+      @SuppressWarnings("deprecation")
       HttpURLConnection http = (HttpURLConnection) new URL(url + "/api/v1" + path).openConnection(Proxy.NO_PROXY);
       http.setRequestMethod(method);
       http.setUseCaches(false);

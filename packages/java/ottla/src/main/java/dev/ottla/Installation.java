@@ -60,7 +60,7 @@ record Installation(Path node, Path main, Path cache, String advice) {
 
     String chosen = environment.getOrDefault("OTTLA_NODE", "");
     if (!chosen.isEmpty()) {
-      String advice = "Set OTTLA_NODE to the executable of Node.js 24, or unset it.";
+      String advice = "Set OTTLA_NODE to the executable of Node.js 26, or unset it.";
       if (!isProgram(Path.of(chosen))) {
         throw new OttlaException(OttlaException.START_FAILED,
             "OTTLA_NODE is \"" + chosen + "\", which is not an executable file. " + advice);
@@ -91,7 +91,7 @@ record Installation(Path node, Path main, Path cache, String advice) {
     }
     if (!platform.hasNodeArtifact()) {
       return "Ottla has no Node.js artifact for " + platform.name()
-          + ". Install Node.js 24, or set OTTLA_NODE to its executable.";
+          + ". Install Node.js 26, or set OTTLA_NODE to its executable.";
     }
     return "Maven and Gradle add Ottla's own Node.js unless you exclude it. To add it yourself in Gradle, use:\n"
         + "    testRuntimeOnly(\"dev.ottla:ottla-node-" + platform.name() + ":"

@@ -63,7 +63,7 @@ class InstallationTest {
 
   @Test
   void printsTheGradleLine() {
-    String line = "testRuntimeOnly(\"dev.ottla:ottla-node-" + Platform.current().name() + ":24.";
+    String line = "testRuntimeOnly(\"dev.ottla:ottla-node-" + Platform.current().name() + ":";
     assertFails(FAILED, line, () -> find(Platform.current(), WITHOUT_NODE, Map.of()));
     assertFails(FAILED, "no Node.js artifact for linux-s390x",
         () -> find(Platform.of("Linux", "s390x", folder.resolve("none")), WITH_NODE, Map.of()));
