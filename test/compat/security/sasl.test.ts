@@ -146,7 +146,7 @@ test('controllers form a quorum with a SCRAM credential from --add-scram', async
 describe.skipIf(go.kind === 'missing')(suiteTitle('Go', go), () => {
   test('franz-go', async () => {
     const args = ['logins', broker.bootstrap, caPath, JSON.stringify(LOGINS)];
-    expectOutcomes(JSON.parse(await runOrThrow(toolsOf(go).program, args)), { token: /unexpected data in oauth/ });
+    expectOutcomes(JSON.parse(await runOrThrow(toolsOf(go).program, args)));
   });
 });
 
