@@ -131,8 +131,9 @@ function foreignFlagAdvice(typed = ''): Wording | undefined {
 
 /** Adds advice to an error message of the option parser, and makes it safe for a terminal. */
 export function withAdvice(message: string, args: readonly string[], program: Command): string {
-  // The value of an unknown option or of --override is removed from the message, because it may be a password.
+  // Excess arguments, and the value of an unknown option or of --override, are removed, because they may be a password.
   const withoutValue = withoutSecrets(message, args)
+    .replace(/^(error: too many arguments.*? but got \d+):.*/s, '$1.')
     .replace(/^(error: unknown option '-[uS])(?!ser)\w*[:=].*'/s, "$1'")
     .replace(/^(error: unknown option '-p)(?!ort'|artitions?').+'/s, "$1'")
     .replace(/^(error: unknown option '[\w.-]*)=.*'/s, "$1'")
