@@ -7,12 +7,12 @@ import type { TlsContext } from './tls-context.ts';
 
 const CHAIN_LENGTH_MAX = 10;
 
-/** The undocumented field in which a TLS socket keeps its native handle. */
-type WithHandle = { ssl?: { verifyError?(): VerifyError | null } };
+/** The undocumented fields in which a TLS socket keeps its native handle. */
+type Handles = Partial<Record<'ssl' | '_handle', { verifyError?(): VerifyError | null }>>;
 
 /** Returns OpenSSL's verdict on the peer's chain: null if it is trusted, and undefined if Node.js does not tell. */
-export function verifyErrorOf(socket: TLSSocket): VerifyError | null | undefined {
-  return (socket as WithHandle).ssl?.verifyError?.();
+export function verifyErrorOf(socket: TLSSocket, field: keyof Handles = 'ssl'): VerifyError | null | undefined {
+  return (socket as Handles)[field]?.verifyError?.();
 }
 
 /** Call it during the `secure` event, because a closed socket has no certificates. It never throws. */
@@ -43,7 +43,8 @@ export function explainRefusal(transport: Socket, context: TlsContext): void {
   const socket = transport as TLSSocket;
   let explanation: string | null = null;
   socket.prependOnceListener('secure', () => {
-    const error = verifyErrorOf(socket);
+    // If the host's first address has failed, Node.js leaves the handle of that attempt in `ssl`.
+    const error = verifyErrorOf(socket, '_handle') ?? verifyErrorOf(socket);
     if (error) explanation = describeUntrusted(socket, context, { peer: 'server', error });
   });
   socket.prependOnceListener('error', (error: VerifyError & { readonly cert?: Partial<DetailedPeerCertificate> }) => {
