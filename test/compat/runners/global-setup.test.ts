@@ -86,7 +86,8 @@ describe.each(['jest', 'vitest'] as const)('the global set-up under %s', { timeo
         ${testOf('expect(await shop.price(1)).toEqual({ total: 3 });')}
         ${testOf("await shop.price(2); expect(await (await connect()).records('prices')).toHaveLength(2);")}`,
     };
-    const flag = type === 'module' ? '--experimental-vm-modules' : '';
+    // NestJS consists of ES modules, which Jest loads only with this flag.
+    const flag = '--experimental-vm-modules';
     expect(await project(runner, files, {}, manager).sh(`node ${flag} ${RUNNERS[runner]}`)).toMatch(
       /Tests:? +2 passed/,
     );
