@@ -9,7 +9,7 @@ import { foundSources } from './found-sources.ts';
 import type { FrontEnd } from './front-ends.ts';
 import { type GivenOptions, textOf } from './given-options.ts';
 import { expanded, flagOf, type OptionName } from './option-table.ts';
-import { withWayOut } from './refusals.ts';
+import { checkNetPermission, withWayOut } from './refusals.ts';
 
 export interface StartPlan extends GivenOptions {
   readonly frontEnd: FrontEnd;
@@ -45,6 +45,7 @@ export async function withPlan<T>(
     (frontEnd.syntax === 'flags' && (file === null || name in given) && flagOf(name)) || `'${name}'`;
   let options = given;
   try {
+    checkNetPermission();
     const own = expanded(given);
     const merged = file === null ? own : mergeProject(file, own, frontEnd, notify);
     const adapted = adapt(merged);

@@ -63,6 +63,12 @@ export function withWayOut(error: unknown, start: RefusedStart): unknown {
   return failure;
 }
 
+/** Without this permission, `listen` throws from a later tick, where no caller can catch the error. */
+export function checkNetPermission(): void {
+  if (process.permission?.has('net') !== false) return;
+  throw Object.assign(new Error('Ottla cannot listen on a port.'), { code: 'ERR_ACCESS_DENIED', permission: 'Net' });
+}
+
 /** Words a refusal outside the data directory, with its way out. Returns null for any other error. */
 export function refusalText(error: unknown): string | null {
   return refusalBehind(error) && errorMessage(withWayOut(error, { syntax: 'flags', ephemeral: true }));

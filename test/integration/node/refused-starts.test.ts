@@ -78,9 +78,12 @@ test.each([
   expect(exitCode).toBe(1);
 });
 
-test("the command names the flag that Node's permission model lacks", async () => {
-  const { exitCode, stderr } = await refused('', ['--permission', '--allow-fs-read=*', cli, '--port', '0']);
-  expect(stderr).toMatch(/permission model.*--allow-/);
+test.each([
+  ['--allow-net', []],
+  ['--allow-fs-write', ['--allow-net']],
+])("the command names %s if Node's permission model lacks it", async (flag, allowed) => {
+  const { exitCode, stderr } = await refused('', ['--permission', '--allow-fs-read=*', ...allowed, cli, '--port', '0']);
+  expect(stderr).toMatch(new RegExp(`permission model.*${flag}`));
   expect(exitCode).toBe(1);
 });
 
