@@ -41,7 +41,9 @@ async function brokerWith(groups) {
 
 describe.skipIf(process.platform === 'win32')('a pasted command (needs sh)', () => {
   test('passes on any name and any connection unchanged', async () => {
-    const cases = (await fc.sample(fc.tuple(names, names), 2000)).map((pair) => pair.map((parts) => parts.join('')));
+    const cases = (await fc.sample(fc.tuple(names, names), { numRuns: 2000 })).map((pair) =>
+      pair.map((parts) => parts.join('')),
+    );
     const lines = cases.map(([group, path]) =>
       commandLine(ottlaClient('groups', 'seek', ...operand(group, ['--to', '0'])), {
         ...PLAIN_SHELL,

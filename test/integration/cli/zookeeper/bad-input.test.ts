@@ -127,14 +127,14 @@ it('keeps serving a broker through arbitrary input on both protocols', async () 
   );
   const send = async (start, lines) =>
     void (await responseOf(open(port, Buffer.concat([start, ...lines].map((each) => Buffer.from(each)))).end()));
-  const inputs = await fc.sample(fc.tuple(word, fc.array(line, { maxLength: 3 })), 200);
+  const inputs = await fc.sample(fc.tuple(word, fc.array(line, { maxLength: 3 })), { numRuns: 200 });
   await Promise.all(inputs.map((input) => send(...input)));
   expect(await responseOf(open(port, 'ruok'))).toBe('imok');
   await until(() => JSON.stringify(client.brokers) === JSON.stringify([BROKER]));
 });
 
 it('has a client that takes only well-formed brokers from arbitrary responses', async () => {
-  const responses = await fc.sample(fc.oneof(anyBytes, anyBroker.map(view), anyBroker.map(view)), 100);
+  const responses = await fc.sample(fc.oneof(anyBytes, anyBroker.map(view), anyBroker.map(view)), { numRuns: 100 });
   const { port } = await startImpostor(() => responses.pop() ?? `${JSON.stringify(VIEW)}\n`);
   const seen = [];
   const follow = (client: StandInClient) => {

@@ -133,9 +133,11 @@ export async function runModel(kafka, rounds: number): Promise<void> {
   });
 
   const names = Object.keys(steps);
-  const shuffled = await fc.sample(fc.noBias(fc.shuffledSubarray(names, { minLength: names.length })), rounds);
+  const shuffled = await fc.sample(fc.noBias(fc.shuffledSubarray(names, { minLength: names.length })), {
+    numRuns: rounds,
+  });
   const order = shuffled.flatMap((round, index) => round.filter((name) => name !== 'reset' || index % 2 === 1));
-  const choices = await fc.sample(fc.noBias(fc.nat(5)), order.length);
+  const choices = await fc.sample(fc.noBias(fc.nat(5)), { numRuns: order.length });
   const history = [];
   for (; serial < order.length; serial++) {
     history.push(`${order[serial]}(${choices[serial]})`);
