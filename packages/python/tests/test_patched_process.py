@@ -53,8 +53,8 @@ def test_a_patch_does_not_reach_the_fixture(run, module):
 
 def test_a_fake_file_system_prevents_only_the_start(run):
     source = """
-def test_is_too_late(fs, ottla):
-    pass
+def test_is_too_late(fs, request):
+    request.getfixturevalue("ottla")
 
 def test_fails(ottla, fs):
     ottla.create_topic("evidence")
@@ -64,7 +64,7 @@ def test_stops(fs, ottla):
     ottla.stop()
 """
     result = run("", source)
-    result.assert_outcomes(errors=1, failed=1, passed=1)
+    result.assert_outcomes(failed=2, passed=1)
     result.stdout.fnmatch_lines(["E * Request ottla or ottla_session before fs.", "* topic-created: *evidence*"])
 
 
