@@ -11,7 +11,14 @@ const start = () => startTestkit('broker', { topics: [{ name: 'orders' }] });
 async function runConsumer(kafka, groupId: string, mode: string, { clientId = 'app', listsEnd = false } = {}) {
   const consumer = new Consumer({ groupId, clientId, bootstrapBrokers: kafka.bootstrapServers.split(',') });
   if (listsEnd) await consumer.listOffsets({ topics: ['orders'] });
-  const stream = await consumer.consume({ topics: ['orders'], maxWaitTime: 50, mode, autocommit: false });
+  // A second fetch could outlast the consumer, and receive the test's record.
+  const stream = await consumer.consume({
+    topics: ['orders'],
+    maxWaitTime: 50,
+    maxFetches: 1,
+    mode,
+    autocommit: false,
+  });
   await new Promise((resolve) => stream.resume().on('fetch', resolve));
   await stream.close();
   await consumer.close();
