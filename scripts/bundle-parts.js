@@ -23,7 +23,7 @@ const PARTS = {
   requests: [
     'apis/(index|handler|api-versions|metadata|produce|fetch|init-producer-id|list-offsets|pipeline|events|evidence)',
     'apis/admin/(cluster-service|.*-topic-creation)',
-    'apis/shared/(client-habits|fetch-cap|configs-view|authorized-operations|metadata-view|current-leader|item-access|topic-names)',
+    'apis/shared/(fetch-cap|configs-view|authorized-operations|metadata-view|current-leader|item-access|topic-names)',
     'coordinator/(?!group|share-state|transaction).*',
     'coordinator/(.*-(service|coordinator)|transaction/marker-waits)',
     'coordinator/(group/share/share-(group-offsets|state-driver|commands)|share-state/(log-pruning|share-state|commands))',

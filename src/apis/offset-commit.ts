@@ -12,9 +12,9 @@
 
 import type { GroupCoordinator } from '../coordinator/group/group-coordinator.ts';
 import { offsetCommitRequest, offsetCommitResponse } from '../wire/schema/offset-commit.ts';
+import type { ClientHabits } from './evidence/client-habits.ts';
 import type { Handler } from './handler.ts';
 import { onResource, perItem } from './pipeline/access.ts';
-import type { ClientHabits } from './shared/client-habits.ts';
 import { CommittedTopics, failedTopics } from './shared/committed-topics.ts';
 import type { MetadataView } from './shared/metadata-view.ts';
 

@@ -15,9 +15,9 @@ import type { GroupCoordinator, OffsetFetchResult } from '../coordinator/group/g
 import type { InputOf } from '../wire/codec.ts';
 import { type ErrorName, errorCode } from '../wire/errors.ts';
 import { type OffsetFetchRequest, offsetFetchRequest, offsetFetchResponse } from '../wire/schema/offset-fetch.ts';
+import type { ClientHabits } from './evidence/client-habits.ts';
 import type { Handler, RequestContext } from './handler.ts';
 import { perItem } from './pipeline/access.ts';
-import type { ClientHabits } from './shared/client-habits.ts';
 import { visibleItems } from './shared/item-access.ts';
 import type { MetadataView } from './shared/metadata-view.ts';
 

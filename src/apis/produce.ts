@@ -30,6 +30,7 @@ import { ATTRIBUTES_POSITION, attributes, isTransactional, MAGIC_POSITION } from
 import { type ProduceRequest, produceRequest, produceResponse } from '../wire/schema/produce.ts';
 import type { BlockedReaderWatch } from './events/blocked-reader-watch.ts';
 import type { RejectedBatch } from './events/produce-events.ts';
+import type { ClientHabits } from './evidence/client-habits.ts';
 import type { Handler, RequestContext } from './handler.ts';
 import { onResource, perItem } from './pipeline/access.ts';
 import type { ClientQuotas } from './pipeline/client-quotas.ts';
@@ -37,7 +38,6 @@ import { type Appended, OrderedAppends } from './produce/ordered-appends.ts';
 import { ProduceOrder, type ProduceOrderServices } from './produce/produce-order.ts';
 import { RejectedBatches } from './produce/rejected-batches.ts';
 import { type Admit, isIdempotentBatch, rejectUnadmitted } from './produce/whole-request-rewind.ts';
-import type { ClientHabits } from './shared/client-habits.ts';
 import { CurrentLeaders } from './shared/current-leader.ts';
 import type { MetadataView } from './shared/metadata-view.ts';
 

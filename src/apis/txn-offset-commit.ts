@@ -24,9 +24,9 @@ import {
   txnOffsetCommitRequest,
   txnOffsetCommitResponse,
 } from '../wire/schema/txn-offset-commit.ts';
+import type { ClientHabits } from './evidence/client-habits.ts';
 import type { Handler } from './handler.ts';
 import { onResource, perItem } from './pipeline/access.ts';
-import type { ClientHabits } from './shared/client-habits.ts';
 import { CommittedTopics, failedTopics } from './shared/committed-topics.ts';
 import type { MetadataView } from './shared/metadata-view.ts';
 

@@ -10,8 +10,8 @@ import { subscribedTopicsOf } from '../../coordinator/group/consumer/embedded-pr
 import { joinGroupRequest, joinGroupResponse } from '../../wire/schema/join-group.ts';
 import { observerOf, type ResponseObserver } from '../events/response-observer.ts';
 import type { RequestContext } from '../handler.ts';
-import type { ClientHabits, Habit } from '../shared/client-habits.ts';
 import type { AutoCreatedTopics } from './auto-created-topics.ts';
+import type { ClientHabits, Habit } from './client-habits.ts';
 import type { ConnectionLibraries } from './connection-libraries.ts';
 
 /** The `kind` of the advice, and the `advice` field of the warning. */

@@ -12,11 +12,11 @@ import { KafkaError } from '../../wire/errors.ts';
 import type { FetchRequest } from '../../wire/schema/fetch.ts';
 import type { BlockedReaderWatch } from '../events/blocked-reader-watch.ts';
 import type { StaleFetchWatch } from '../events/stale-fetch-watch.ts';
+import type { ClientHabits } from '../evidence/client-habits.ts';
 import type { FetchNotes } from '../evidence/fetch-notes.ts';
 import type { RequestContext } from '../handler.ts';
 import type { ClientQuotas } from '../pipeline/client-quotas.ts';
 import type { RequestMonitor } from '../pipeline/request-monitor.ts';
-import type { ClientHabits } from '../shared/client-habits.ts';
 import type { FetchCap } from '../shared/fetch-cap.ts';
 import type { MetadataView } from '../shared/metadata-view.ts';
 

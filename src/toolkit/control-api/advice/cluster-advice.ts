@@ -1,6 +1,6 @@
 /** Collects the notes of all brokers, and reads the logs only of the topics about which the notes raise a question. */
 
-import type { Habit } from '../../../apis/shared/client-habits.ts';
+import type { Habit } from '../../../apis/evidence/client-habits.ts';
 import { unlessAborted } from '../../../base/abortable-waits.ts';
 import { groupedBy } from '../../../base/grouped-by.ts';
 import { mapInSteps, runTimeSliced } from '../../../base/steps.ts';

@@ -1,5 +1,5 @@
 /** The entries that say what the advice could not see, so that lost evidence never gives an empty list. */
-import { HABITS_MAX } from '../../../apis/shared/client-habits.ts';
+import { HABITS_MAX } from '../../../apis/evidence/client-habits.ts';
 import { quoted } from '../../../base/phrases.ts';
 import type { Advice } from '../../public/delivery.ts';
 

@@ -1,5 +1,5 @@
 /** The steps that read one broker's logs for the advice. Each takes a list of topic IDs. */
-import { type HabitNote, SAMPLE_BYTES_MAX, type Sample } from '../../../apis/shared/client-habits.ts';
+import { type HabitNote, SAMPLE_BYTES_MAX, type Sample } from '../../../apis/evidence/client-habits.ts';
 import { runTimeSliced, type Steps } from '../../../base/steps.ts';
 import { StorageError } from '../../../log/storage-error.ts';
 import type { Partition } from '../../../replication/partition.ts';

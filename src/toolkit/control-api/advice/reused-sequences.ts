@@ -3,9 +3,9 @@
  * duplicate by its sequence numbers alone. Comparing the records takes time, so it happens only during chaos.
  */
 
+import { SAMPLE_BYTES_MAX } from '../../../apis/evidence/client-habits.ts';
 import type { RequestContext } from '../../../apis/handler.ts';
 import { isIdempotentBatch } from '../../../apis/produce/whole-request-rewind.ts';
-import { SAMPLE_BYTES_MAX } from '../../../apis/shared/client-habits.ts';
 import { evictOldest } from '../../../base/evict-oldest.ts';
 import * as header from '../../../wire/records/record-batch.ts';
 import { RecordCursor } from '../../../wire/records/record-cursor.ts';

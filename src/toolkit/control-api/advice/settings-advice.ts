@@ -1,6 +1,7 @@
 /** The risks that follow from a client's own requests. */
+
+import type { Habit } from '../../../apis/evidence/client-habits.ts';
 import { FAILS_ON_KAFKA, failureOnKafka } from '../../../apis/evidence/spared-clients.ts';
-import type { Habit } from '../../../apis/shared/client-habits.ts';
 import { quoted } from '../../../base/phrases.ts';
 import type { Advice } from '../../public/delivery.ts';
 import { type ClientIdentity, libraryOf } from './libraries.ts';

@@ -1,7 +1,7 @@
 /** Decides whether what failed in the past has worked since, so that a problem ends when its remedy has worked. */
 
+import type { Habit } from '../../../apis/evidence/client-habits.ts';
 import type { MemberNote } from '../../../apis/evidence/group-notes.ts';
-import type { Habit } from '../../../apis/shared/client-habits.ts';
 import { isOwnClient } from '../../../base/client-traits.ts';
 import { groupedBy } from '../../../base/grouped-by.ts';
 import { GROUP_METADATA_TOPIC } from '../../../coordinator/group/group-coordinator.ts';

@@ -1,8 +1,8 @@
 /** How the control API reaches the brokers of its cluster: by function calls in one process, or else by connections. */
 
+import type { ClientHabits } from '../../../apis/evidence/client-habits.ts';
 import type { ApiTable } from '../../../apis/pipeline/dispatch.ts';
 import type { Interception } from '../../../apis/pipeline/interception.ts';
-import type { ClientHabits } from '../../../apis/shared/client-habits.ts';
 import type { QuorumReplica } from '../../../apis/shared/quorum-replica.ts';
 import type { Ages } from '../../../base/ages.ts';
 import type { Clock, Timer } from '../../../base/clock.ts';

@@ -1,5 +1,5 @@
 /** Finds the producers and the readers without a group, and ties a producer to the groups of the same service. */
-import type { Habit } from '../../../apis/shared/client-habits.ts';
+import type { Habit } from '../../../apis/evidence/client-habits.ts';
 import { groupedBy } from '../../../base/grouped-by.ts';
 import type { DescribedGroup } from '../../client/admin/group-overviews.ts';
 import type { FlowClient } from '../../public/overview.ts';

@@ -1,7 +1,7 @@
 import { crc32 } from 'node:zlib';
 import kafkajs from 'kafkajs';
 import { expect, onTestFinished, test } from 'vitest';
-import { ClientHabits, HABITS_MAX, SAMPLES_MAX } from '../../../../src/apis/shared/client-habits.ts';
+import { ClientHabits, HABITS_MAX, SAMPLES_MAX } from '../../../../src/apis/evidence/client-habits.ts';
 import { Broker, connect } from '../../../../src/index.ts';
 import { remedyFor } from '../../../../src/toolkit/control-api/advice/remedies.ts';
 import { clientCli, outputOf } from '../../../support/clients/client-cli.ts';

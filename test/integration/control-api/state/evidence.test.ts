@@ -1,7 +1,7 @@
 // No check may pass because its evidence was lost.
 
 import { expect, onTestFinished, test } from 'vitest';
-import { HABITS_MAX } from '../../../../src/apis/shared/client-habits.ts';
+import { HABITS_MAX } from '../../../../src/apis/evidence/client-habits.ts';
 import { EVENTS_PER_KIND_MAX } from '../../../../src/base/recent-events.ts';
 import { Broker, connect } from '../../../../src/index.ts';
 import { RawConnection } from '../../../support/clients/raw-client.ts';
