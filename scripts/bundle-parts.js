@@ -128,7 +128,7 @@ const PARTS = {
     'toolkit/control-api/(chaos|delivery|advice)/(?!.*operations).*',
     'toolkit/client/delivery',
   ],
-  explain: ['toolkit/control-api/explain/(?!operations).*'],
+  explain: ['toolkit/control-api/(explain/(?!operations).*|report/(facts|report))'],
   overview: ['toolkit/control-api/overview/(?!operations).*'],
   http: ['toolkit/http', 'toolkit/control-api/(http|remote)', 'npm/@valibot'],
   'control-api': [

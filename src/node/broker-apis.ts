@@ -14,12 +14,14 @@ import { rejectionObservers } from '../apis/events/rejection-events.ts';
 import { withObservers } from '../apis/events/response-observer.ts';
 import { StaleFetchWatch } from '../apis/events/stale-fetch-watch.ts';
 import { metadataObserver, topicObservers } from '../apis/events/topic-events.ts';
+import { adminObservers } from '../apis/evidence/admin-observers.ts';
 import { AutoCreatedTopics } from '../apis/evidence/auto-created-topics.ts';
 import { ClientHabits } from '../apis/evidence/client-habits.ts';
 import { ConnectionLibraries } from '../apis/evidence/connection-libraries.ts';
 import { FetchNotes } from '../apis/evidence/fetch-notes.ts';
 import { GroupNotes } from '../apis/evidence/group-notes.ts';
 import { groupObservers } from '../apis/evidence/group-observers.ts';
+import { Marks } from '../apis/evidence/marks.ts';
 import { RaceNotes } from '../apis/evidence/race-notes.ts';
 import { SparedClients } from '../apis/evidence/spared-clients.ts';
 import type { ReplicaSelector } from '../apis/fetch/fetch-call.ts';
@@ -283,18 +285,21 @@ export function newBrokerApis(options: BrokerApisOptions, parts: ServingParts): 
     authorizer: options.authorizer,
     table,
     partitionCount: () => image().partitionCount,
-    observers: new Map([
-      ...topicObservers({ events, image }),
-      metadataObserver(events, () => brokerConfig.current.boolean('auto.create.topics.enable')),
-      ...producerObservers(eventServices),
-      ...rejectionObservers({
-        ...eventServices,
-        groups,
-        admitsClassicMembers:
-          String(config.parsed('group.consumer.migration.policy').value).toLowerCase() !== 'disabled',
-        limitOf: (setting) => config.number(setting),
-      }),
-    ]),
+    observers: withObservers(
+      new Map([
+        ...topicObservers({ events, image }),
+        metadataObserver(events, () => brokerConfig.current.boolean('auto.create.topics.enable')),
+        ...producerObservers(eventServices),
+        ...rejectionObservers({
+          ...eventServices,
+          groups,
+          admitsClassicMembers:
+            String(config.parsed('group.consumer.migration.policy').value).toLowerCase() !== 'disabled',
+          limitOf: (setting) => config.number(setting),
+        }),
+      ]),
+      adminObservers(options.lasting(GroupNotes), image),
+    ),
     clock,
     quotas: options.quotas,
     monitor: options.requestMonitor,
@@ -314,7 +319,7 @@ export function newBrokerApis(options: BrokerApisOptions, parts: ServingParts): 
       watch.observing(withObservers(recognizing, sparedClients?.observers() ?? [])),
       coordinators.unassigned.missedTopics.observers(),
     ),
-    groupObservers(options.lasting(GroupNotes), image, clock),
+    groupObservers(options.lasting(GroupNotes), options.lasting(Marks), image, clock),
   );
 
   const served = listenerApis(options, parts, table, libraries);

@@ -8,6 +8,7 @@
 import { ClusterChanges } from '../apis/admin/cluster-changes.ts';
 import { FetchNotes } from '../apis/evidence/fetch-notes.ts';
 import { GroupNotes } from '../apis/evidence/group-notes.ts';
+import { Marks } from '../apis/evidence/marks.ts';
 import { StalledGroupWatch } from '../apis/evidence/stalled-group-watch.ts';
 import { ClientPresence } from '../apis/pipeline/client-presence.ts';
 import { ConnectionHistory } from '../apis/pipeline/connection-history.ts';
@@ -493,6 +494,7 @@ export class BrokerParts {
   #newPartitions(): HostedPartitions {
     const { config, clock, timer, timeBudget, requestBudget, logDirectories, directoryReports, logger } = this.#options;
     return new HostedPartitions({
+      onAppended: (topic, recordCount) => this.#options.lasting(Marks).appended(topic, recordCount),
       deletedEndOffsets: this.#options.lasting(DeletedEndOffsets),
       brokerId: config.nodeId,
       clock,

@@ -117,6 +117,8 @@ export interface AppendServices {
   /** Whether the whole cluster is stopping. A write with acks=0 is still appended, because nobody would resend it. */
   refusesWrites(): boolean;
   storageFailed(error: unknown): void;
+  /** Called for a batch that is new in the log, and so not for a retry that the log already has. */
+  appended?: ((topic: string, recordCount: number) => void) | undefined;
 }
 
 const noRecordErrors: EntryResult['recordErrors'] = [];
@@ -279,7 +281,9 @@ function appendToLog(
 
     let options: TransactionOptions | undefined = validated === undefined ? undefined : { validated };
     if (verification?.kind === 'verified') options = { ...options, transactionGuard: verification.guard };
-    return outcomeOf(partition.append(records, 'client', nowMs, options));
+    const appended = partition.append(records, 'client', nowMs, options);
+    if (appended.kind === 'appended') services.appended?.(entry.topic, appended.lastOffset - appended.firstOffset + 1);
+    return outcomeOf(appended);
   } catch (error) {
     // Nothing was appended, and the other partitions of the request are not affected.
     if (error instanceof PackageLoadError)

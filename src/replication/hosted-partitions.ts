@@ -75,6 +75,7 @@ export class DeletedEndOffsets extends Map<string, Offset> {}
 export interface HostedPartitionsOptions {
   /** A local cluster keeps these across the broker's restarts. */
   readonly deletedEndOffsets?: DeletedEndOffsets;
+  readonly onAppended?: AppendServices['appended'];
   readonly brokerId: number;
   readonly clock: Clock;
   readonly timer: Timer;
@@ -190,6 +191,7 @@ export class HostedPartitions implements PartitionLookup {
       partitions: this,
       timer: options.timer,
       refusesWrites: () => this.#refusesWrites,
+      appended: options.onAppended,
       storageFailed: (error) => this.failStorage(error),
     };
     this.#fetchServices = {

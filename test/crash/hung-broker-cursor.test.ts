@@ -1,10 +1,8 @@
-// The cursor that the fixtures of Python, Java and Go take before each test, while a broker's process is frozen.
+// The mark that a fixture takes before each test, while a broker's process is frozen.
 import { expect, onTestFinished, test } from 'vitest';
 import { clientOf } from '../integration/control-api/reset/clients.ts';
 import { startTestkit } from '../support/clusters/front-ends.ts';
 import { until } from '../support/until.ts';
-
-const FAR_FUTURE_MS = 1e14;
 
 // Windows has no SIGSTOP.
 test.skipIf(process.platform === 'win32')('a cursor omits the earlier events of a broker that hangs', async () => {
@@ -23,8 +21,8 @@ test.skipIf(process.platform === 'win32')('a cursor omits the earlier events of 
   const processId = kafka.processId(3);
   process.kill(processId, 'SIGSTOP');
   onTestFinished(() => void process.kill(processId, 'SIGCONT'));
-  const { cursor, unreachable } = await events({ since: FAR_FUTURE_MS });
-  expect(unreachable).toContain(3);
+  const { cursor } = await kafka.mark();
+  expect(cursor).not.toMatch(/(^|_)3-/);
   process.kill(processId, 'SIGCONT');
 
   await causeRejection('own!');

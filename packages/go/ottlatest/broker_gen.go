@@ -332,6 +332,20 @@ func (b *Broker) Explain(ctx context.Context, options ExplainOptions) (Explanati
 	}))
 }
 
+// Mark marks the start of a test that shares its broker without a reset, for [Broker.Report].
+func (b *Broker) Mark(ctx context.Context) (ReportMark, error) {
+	return fetch[ReportMark](ctx, b, post("marks"))
+}
+
+// Report returns the text that is logged for a failed test.
+func (b *Broker) Report(ctx context.Context, options ReportOptions) (Report, error) {
+	return fetch[Report](ctx, b, get("report").withQuery(query{
+		"after":     options.After,
+		"since":     epochMs(options.Since),
+		"factsOnly": options.FactsOnly,
+	}))
+}
+
 // Overview: Show who writes and reads which topics.
 func (b *Broker) Overview(ctx context.Context) (Overview, error) {
 	return fetch[Overview](ctx, b, get("overview"))

@@ -255,6 +255,22 @@ func (k *Kafka) Explain(options ExplainOptions) Explanation {
 	return result
 }
 
+// Mark marks the start of a test that shares its broker without a reset, for [Broker.Report].
+func (k *Kafka) Mark() ReportMark {
+	k.t.Helper()
+	result, err := k.broker.Mark(context.Background())
+	k.check(err)
+	return result
+}
+
+// Report returns the text that is logged for a failed test.
+func (k *Kafka) Report(options ReportOptions) Report {
+	k.t.Helper()
+	result, err := k.broker.Report(context.Background(), options)
+	k.check(err)
+	return result
+}
+
 // Overview: Show who writes and reads which topics.
 func (k *Kafka) Overview() Overview {
 	k.t.Helper()

@@ -1181,8 +1181,6 @@ type Finding struct {
 	Topic     string `json:"topic"`
 	Partition *int   `json:"partition"`
 	Offset    *int64 `json:"offset"`
-	// TopicDeleted: It is true if topic has no records because a client deleted it, and absent otherwise.
-	TopicDeleted bool `json:"topicDeleted"`
 }
 
 // FetchPosition is the offset from which a group last fetched a partition. A client may fetch ahead of its application.
@@ -1226,10 +1224,34 @@ type Explanation struct {
 type ExplainOptions struct {
 	// Group defaults to every group that the caller may describe.
 	Group string
-	// Relevant says whether to select the findings for the report of a failed test. No group counts as working. Of more
-	// than three findings, those about groups that have committed everything are left out. The text also shortens the
-	// notes.
+	// Relevant says whether to select the findings for the report of a failed test. This leaves out the groups that show
+	// nothing unusual, and the notes of those that were inactive since the latest mark or reset. The text also shortens
+	// the notes.
 	Relevant *bool
+}
+
+// ReportMark is the start of a test, as the brokers have noted it.
+type ReportMark struct {
+	// Cursor: Pass it as after to report or to events.
+	Cursor string `json:"cursor"`
+}
+
+// Report says what has happened since a test began.
+type Report struct {
+	// Text: It is meant for people, and its wording may change.
+	Text string `json:"text"`
+}
+
+// ReportOptions holds the options of [Broker.Report].
+type ReportOptions struct {
+	// After is the cursor of a mark. Defaults to the last reset, or else the broker's start. Any other cursor only selects
+	// the events.
+	After string
+	// Since lists only the events at or after this time.
+	Since time.Time
+	// FactsOnly says whether to return only the topics and groups since the latest mark or reset, as a timed-out wait
+	// shows them.
+	FactsOnly *bool
 }
 
 // FlowTopic is a topic in the overview.
@@ -1296,8 +1318,25 @@ type FlowGroup struct {
 	MemberCount *int `json:"memberCount"`
 	// Topics is the topics that it subscribes to or has committed an offset for, including those that do not exist.
 	Topics []FlowRead `json:"topics"`
+	// Streams: It is true for a Kafka Streams application, which commits less often than other consumers, and absent
+	// otherwise.
+	Streams bool `json:"streams"`
+	// SeekTime says when its offsets were last changed by a seek. It is absent if no seek is known.
+	SeekTime time.Time `json:"-"`
 	// Examined says whether explain has examined it. If not, the lack of a problem says nothing about its health.
 	Examined bool `json:"examined"`
+}
+
+// UnmarshalJSON reads the form of the HTTP API.
+func (v *FlowGroup) UnmarshalJSON(data []byte) error {
+	type fields FlowGroup
+	decoded := struct {
+		*fields
+		SeekTime *int64 `json:"seekTime"`
+	}{fields: (*fields)(v)}
+	err := json.Unmarshal(data, &decoded)
+	v.SeekTime = timeOrZero(decoded.SeekTime)
+	return err
 }
 
 // FlowOmissions says what the overview lacks. Names that the caller may not describe are not counted.

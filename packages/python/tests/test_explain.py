@@ -20,7 +20,7 @@ def test_explain_returns_the_findings_of_a_group(ottla):
 
 def test_a_failure_shows_findings_only_if_they_are_available(pytester):
     pytester.makepyfile("""
-        import os, threading, confluent_kafka
+        import os, confluent_kafka
 
         def test_starts_late(ottla):
             ottla.produce("orders", [{"value": "early"}])
@@ -34,19 +34,22 @@ def test_a_failure_shows_findings_only_if_they_are_available(pytester):
         def test_has_no_consumer(ottla):
             assert False
 
-        def test_gets_no_explanation(ottla, monkeypatch):
-            monkeypatch.setattr(ottla, "explain", lambda **_: threading.Event().wait())
-            assert False
-
         def test_loses_the_broker(ottla):
             os.kill(ottla.pid, 9)
             assert False
     """)
     result = pytester.runpytest_subprocess("-p", "no:asyncio", "-W", "error")
-    result.assert_outcomes(failed=4)
-    result.stdout.fnmatch_lines(["*- Ottla findings -*", 'Note: Group "crm" started at the end of "orders"*'])
-    assert result.stdout.str().count("Ottla findings") == 1
-    assert result.stdout.str().count("did not finish within 5 s") == 1
+    result.assert_outcomes(failed=3)
+    result.stdout.fnmatch_lines(
+        [
+            "*- Ottla's report -*",
+            "Written since this test began: orders +1",
+            'Group "crm": no members; orders-0 committed *',
+            'Note: Group "crm" started at the end of "orders"*',
+        ]
+    )
+    assert result.stdout.str().count("Note: Group") == 1
+    assert result.stdout.str().count("The report is not available.") == 1
 
 
 def test_a_failure_leaves_out_the_many_groups_that_got_everything(pytester):
@@ -107,7 +110,7 @@ def test_a_fake_clock_does_not_select_the_events_of_a_failure(pytester, fake_clo
     """)
     result = pytester.runpytest_subprocess("-p", "no:asyncio")
     result.assert_outcomes(passed=1, failed=1)
-    result.stdout.fnmatch_lines(["*- Ottla events -*", "*topic prepared*", "*topic own*"])
+    result.stdout.fnmatch_lines(["*- Ottla's report -*", "*topic prepared*", "*topic own*"])
     result.stdout.no_fnmatch_line("*topic earlier*")
 
 
@@ -129,5 +132,5 @@ def test_a_report_omits_the_events_of_a_test_that_requested_the_broker_at_run_ti
     """)
     result = pytester.runpytest_subprocess("-p", "no:asyncio")
     result.assert_outcomes(passed=1, failed=1)
-    result.stdout.fnmatch_lines(["*- Ottla events -*", "*topic own*"])
+    result.stdout.fnmatch_lines(["*- Ottla's report -*", "*topic own*"])
     result.stdout.no_fnmatch_line("*topic earlier*")

@@ -196,6 +196,8 @@ export const COMMENTS: Record<string, string> = {
     'waits for a moment to crash the application. With a timeout of 0, the [WaitTimeout] option applies.',
   'Broker.FinishCrash': 'reports that the application has been killed and restarted at the moment with this number.',
   'Broker.Advice': 'lists what is risky in how the clients behave.',
+  'Broker.Mark': 'marks the start of a test that shares its broker without a reset, for [Broker.Report].',
+  'Broker.Report': 'returns the text that is logged for a failed test.',
   'Broker.KDC': 'returns the state of the test KDC. It needs the [Kerberos] option.',
   'Broker.Logins': 'returns the terms of SASL logins, and counts the renewals since the last reset.',
   'Broker.ChangeLogins': 'shortens new sessions and tokens, or makes their renewal fail, until the next reset.',

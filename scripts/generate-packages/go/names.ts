@@ -220,5 +220,6 @@ export const FIELD_TYPES: Table<Table> = {
   ClientQuota: { quotas: 'Quotas' },
   ExportedSnapshot: { content: 'json.RawMessage' },
   EventFilter: { kind: '[]EventKind', since: 'time.Time', limit: 'int' },
+  ReportOptions: { since: 'time.Time' },
   Event: { kind: 'EventKind', details: 'map[string]any' },
 };

@@ -81,6 +81,15 @@ export interface ShareStart {
   readonly offset: number;
 }
 
+/** The latest commit of a client that is no member. It is a seek, unless that client reads the partition itself. */
+export interface OutsideCommit {
+  readonly group: string;
+  readonly topicId: string;
+  readonly partition: number;
+  readonly client: NotedClient;
+  readonly timeMs: number;
+}
+
 /** The latest new connection of a client that got metadata, which shows that its protocol and credentials were accepted. */
 export interface Login extends NotedClient {
   readonly timeMs: number;
@@ -108,6 +117,9 @@ export class GroupNotes {
   readonly claims = new Map<string, Claim>();
   readonly members = new Map<string, MemberNote>();
   readonly shareStarts = new Map<string, ShareStart>();
+  readonly outsideCommits = new Map<string, OutsideCommit>();
+  /** When a client last deleted each group. Its notes stay, so that its fetches do not look like those without a group. */
+  readonly deletions = new Map<string, number>();
   readonly logins = new Map<string, Login>();
   /** When a producer first initialized each transactional ID. */
   readonly transactionalIds = new Map<string, number>();
@@ -122,7 +134,8 @@ export class GroupNotes {
    * connection is not enough, because the notes of a shared admin client would then outlive every reset.
    */
   reset(live: readonly LiveMember[]): void {
-    for (const notes of [this.shareStarts, this.logins, this.transactionalIds, this.logged]) notes.clear();
+    const { shareStarts, outsideCommits, deletions, logins, transactionalIds, logged } = this;
+    for (const notes of [shareStarts, outsideCommits, deletions, logins, transactionalIds, logged]) notes.clear();
 
     const members = new Set(live.map(({ groupId, memberId }) => memberKey(groupId, memberId)));
     for (const key of this.members.keys()) if (!members.has(key)) this.members.delete(key);
@@ -141,9 +154,16 @@ export class GroupNotes {
     }
   }
 
-  /** Returns the note of a client that has only looked for the coordinator, and makes it again if it was forgotten. */
-  restored(context: RequestContext, { group }: MemberNote): MemberNote | undefined {
-    return this.members.get(memberKey(group, context.clientId ?? '')) ?? this.memberOf(context, group, '');
+  deleted({ receivedAtMs }: RequestContext, group: string): void {
+    if (group.length <= TEXT_LENGTH_MAX) addBounded(this.deletions, group, receivedAtMs, MEMBERS_MAX);
+  }
+
+  committedFromOutside(context: RequestContext, group: string, { topicId }: TopicImage, partition: number): void {
+    if (group.length > TEXT_LENGTH_MAX) return;
+    const commit = { group, topicId, partition, client: notedClient(context), timeMs: context.receivedAtMs };
+    const key = `${topicId} ${partition} ${group}`;
+    if (this.outsideCommits.has(key)) this.outsideCommits.set(key, commit);
+    else addBounded(this.outsideCommits, key, commit, CLAIMS_MAX);
   }
 
   /** @platformatic/kafka reports its name only on its first connection. */

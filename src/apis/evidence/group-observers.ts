@@ -35,6 +35,8 @@ import { WireError } from '../../wire/wire-error.ts';
 import { observerOf, type ResponseObserver } from '../events/response-observer.ts';
 import type { RequestContext } from '../handler.ts';
 import type { Claim, GroupNotes, MemberNote } from './group-notes.ts';
+import type { Marks } from './marks.ts';
+import { isNoted } from './noted-client.ts';
 
 const TOPICS_MAX = 50;
 const MISSING_PARTITIONS_MAX = 10;
@@ -68,6 +70,7 @@ interface Heartbeat {
 
 export function groupObservers(
   notes: GroupNotes,
+  marks: Marks,
   image: () => MetadataImage,
   clock: Clock,
 ): (readonly [number, ResponseObserver])[] {
@@ -174,11 +177,9 @@ export function groupObservers(
       );
       if (missing.length === 0) return;
 
-      // A consumer that waits for its topic keeps asking for it after a reset, but does not look for its coordinator again.
       const names = missing.map(({ name }) => name ?? '');
-      const { note, missing: earlier } = lookups.get(context.connection) ?? {};
-      const isRepeated = note !== undefined && names.some((name) => earlier?.includes(name));
-      lookedUp(context, { missing: bounded(names), note: isRepeated ? notes.restored(context, note) : note });
+      if (isNoted(context)) for (const name of names) if (name && fieldText(name) === name) marks.requestedInVain(name);
+      lookedUp(context, { missing: bounded(names) });
     }),
 
     observerOf(initProducerIdRequest, initProducerIdResponse, ({ transactionalId }, { errorCode }, context) => {

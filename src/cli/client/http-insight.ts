@@ -8,7 +8,7 @@ import { INT32_MAX } from './flag-values.ts';
 /** Apache Kafka logs an HTTP request as invalid, so no request follows one that has failed. */
 export function httpInsight(
   http: Backend,
-): Required<Pick<BrokerInsight, 'relayLagWarning' | 'haveDeparted' | 'redirectConsumers' | 'explain'>> {
+): Required<Pick<BrokerInsight, 'relayLagWarning' | 'haveDeparted' | 'redirectConsumers' | 'explain' | 'facts'>> {
   let isServed = true;
   const unlessFailed = async <Result>(request: () => Promise<Result>): Promise<Result | undefined> => {
     try {
@@ -50,5 +50,6 @@ export function httpInsight(
     },
 
     explain: async (options) => (isServed ? http('explain', options) : undefined),
+    facts: async () => (isServed ? (await http('report', { factsOnly: true })).text.split('\n') : undefined),
   };
 }

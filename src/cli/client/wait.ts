@@ -130,8 +130,9 @@ async function waitUntilMet(
       if (restMs > WAIT_MAX_MS) continue;
       if (!(error instanceof PollTimeoutError)) throw error;
       const explainer: Explainer = { timer, explain: async (options) => client.insight?.explain?.(options) };
+      const facts = async () => client.insight?.facts?.();
       // The call knows only the part of --timeout that was left for it.
-      throw await explainedTimeout(explainer, condition, error.after(formatDuration(limitMs)));
+      throw await explainedTimeout({ ...explainer, facts }, condition, error.after(formatDuration(limitMs)));
     }
   }
 }

@@ -4,16 +4,13 @@ import { isatty } from 'node:tty';
 import { errorMessage, errorStack } from '../../base/error-text.ts';
 import { OttlaError } from '../../base/ottla-error.ts';
 import { printable } from '../../base/printable.ts';
-import { systemTimer } from '../../base/system.ts';
 import { refusalText } from '../../local/start/refusals.ts';
-import { ALL_PERMISSIONS } from '../../security/authorization/permissions.ts';
-import { type Explainer, findingLines } from '../../toolkit/client/admin/failure-findings.ts';
-import { problemList } from '../../toolkit/control-api/events/problem-list.ts';
+import { parseCursor } from '../../toolkit/control-api/events/cursor.ts';
+import { eventList } from '../../toolkit/control-api/events/event-list.ts';
 import { isProblem } from '../../toolkit/control-api/events/severity.ts';
-import { explainGroups } from '../../toolkit/control-api/explain/explain.ts';
-import { injectedErrors } from '../../toolkit/control-api/explain/injected-errors.ts';
+import { reportLines } from '../../toolkit/control-api/report/report.ts';
 import { inSession } from '../../toolkit/control-api/session.ts';
-import type { KafkaEvent } from '../../toolkit/public/events.ts';
+import type { ReportMark } from '../../toolkit/public/explain.ts';
 import type { Backend } from '../../toolkit/public/operations.ts';
 import type { RunCommand } from '../command-line.ts';
 import { openOutput, STDERR } from '../descriptor-output.ts';
@@ -51,6 +48,8 @@ export async function runWithBroker(command: RunCommand): Promise<never> {
   if (httpUrl !== null && (command.printsConsole || isatty(STDERR))) report(`console at ${httpUrl}`);
   else if (command.printsConsole) report(NO_CONSOLE);
 
+  // The seeds are in place by now, so they do not count as written.
+  const start = await backend('mark', {});
   isRunning = true;
   const running = runInForeground(command.words, environment);
   prepareForLoad(managed.links().home.config);
@@ -70,14 +69,10 @@ export async function runWithBroker(command: RunCommand): Promise<never> {
 
   const usage = usageOf();
   if (code !== 0) {
-    const reported = await reportProblems(backend).catch((error) =>
-      report(`cannot read the broker's events: ${errorMessage(error)}`),
-    );
     // A person who stops the command knows why its consumers have gone.
-    if (received === undefined && usage === 'client') {
-      await reportInjectedErrors(managed).catch(() => undefined);
-      await reportFindings(managed, reported ?? []);
-    }
+    const reporting = received === undefined && usage === 'client' ? fullReport(managed, start) : problemLines(backend);
+    const lines = await reporting.catch((error) => [`The report is not available: ${errorMessage(error)}`]);
+    if (lines.length > 0) report(['the command failed, and the broker saw this:', ...lines].join('\n  '));
   }
   if (usage === 'client') await broker.warnOfSparedClients();
   else report(unusedWarning(broker, usage));
@@ -102,37 +97,15 @@ function unusedWarning({ ignoredPort, ignoredListeners, httpUrl }: TemporaryBrok
   return [heading, ...causes, UNUSED_ADVICE + fixedAddress].join('\n  - ');
 }
 
-/** Returns the events that it has listed. */
-async function reportProblems(backend: Backend): Promise<KafkaEvent[]> {
+async function problemLines(backend: Backend): Promise<string[]> {
   const problems = (await backend('events', {})).events.filter(isProblem);
-  if (problems.length === 0) return [];
-  const { lines, listed } = problemList(problems);
-  const part = problems.length > listed.length ? ` (${listed.length} of ${problems.length})` : '';
-  report([`the command failed, and the broker saw these problems${part}:`, ...lines].join('\n  '));
-  return listed;
+  return eventList(problems, { namesBrokers: false }).map(printable);
 }
 
-/** This does not use `explain`, which may run out of time after a large test suite. */
-async function reportInjectedErrors({ links }: Managed): Promise<void> {
-  const findings = await injectedErrors(links(), ALL_PERMISSIONS);
-  const lines = findings.map(({ message, remedy }) => printable(`${message} ${remedy}`));
-  const what = findings.every(({ cause }) => cause === 'injected-error') ? 'errors' : 'errors and waits';
-  if (lines.length > 0)
-    report(
-      [`the command failed, and the broker injected these ${what} because shortcuts are off:`, ...lines].join('\n  '),
-    );
-}
-
-async function reportFindings({ links }: Managed, listed: readonly KafkaEvent[]): Promise<void> {
-  const ids = new Set(listed.map(({ id }) => id));
-  const explain: Explainer['explain'] = (_, signal) =>
-    inSession({ cluster: links(), caller: 'owner', signal }, (session) =>
-      explainGroups(session, null, { relevant: true, omitsEvent: ({ id }) => ids.has(id) }),
-    );
-  const omitted = [...listed.map(({ kind }) => kind), 'injected-error', 'initial-rebalance-delay'];
-  const lines = await findingLines({ timer: systemTimer, namesShortcuts: true, explain }, omitted);
-  if (lines.length > 0)
-    report(['the command failed, and the broker knows this about its consumers:', ...lines].join('\n  '));
+function fullReport({ links }: Managed, { cursor }: ReportMark): Promise<string[]> {
+  return inSession({ cluster: links(), caller: 'owner' }, (session) =>
+    reportLines(session, parseCursor(cursor), 'the command began'),
+  );
 }
 
 function report(text: string): void {

@@ -6,8 +6,9 @@
 import type { Clock, Timer } from '../../base/clock.ts';
 import type { EventSink } from '../../base/event-log.ts';
 import type { Logger } from '../../base/logger.ts';
+import { clampLong } from '../../base/long.ts';
 import type { Random } from '../../base/random.ts';
-import { mapInSteps, runTimeSliced } from '../../base/steps.ts';
+import { mapInSteps, runTimeSliced, runToCompletion } from '../../base/steps.ts';
 import type { TimeBudget } from '../../base/time-budget.ts';
 import { randomUuid, type Uuid } from '../../base/uuid.ts';
 import type { MetadataImage } from '../../metadata/metadata-image.ts';
@@ -432,6 +433,20 @@ export class GroupCoordinatorService implements GroupCoordinator, GroupCoordinat
     );
     await runTimeSliced(listing, this.#options.timeBudget);
     return members.flat();
+  }
+
+  /** The key is a partition's name, a space and a group ID. Returns null while some groups are loading. */
+  listOffsets(): Map<string, number> | null {
+    const offsets = new Map<string, number>();
+    const listing = this.#runtime.readInSteps(
+      (shard) => shard.groupIdsWithOffsets(),
+      (shard, _committed, groupIds) => {
+        for (const id of groupIds)
+          for (const { topic, partition, committed } of shard.offsetsOf(id))
+            offsets.set(`${topic}-${partition} ${id}`, clampLong(committed.committedOffset));
+      },
+    );
+    return runToCompletion(listing) === 'NONE' ? offsets : null;
   }
 
   async deleteGroups(groupIds: readonly string[]): Promise<readonly DeletedGroup[]> {

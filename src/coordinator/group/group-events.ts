@@ -5,9 +5,11 @@ import { type EventText, groupName, joined, plain, text, topicName, unchecked } 
 import { clientPhrase, counted } from '../../base/phrases.ts';
 
 type TimeoutCause = 'session-timeout' | 'rebalance-timeout';
-/** Chaos or a reset ends a session as its timeout would, but the events must not blame the client or a setting. */
-export type ExpiryCause = 'session-timeout' | 'chaos' | 'reset' | 'disconnected';
+/** Chaos, a reset or an administrator ends a session as its timeout would, but the events must not blame the client or a setting. */
+export type ExpiryCause = 'session-timeout' | 'chaos' | 'reset' | 'administrator' | 'disconnected';
 export type LeaveCause = 'left' | TimeoutCause | ExpiryCause;
+
+const REMOVERS = { chaos: 'chaos', reset: 'reset', administrator: 'an administrator' };
 
 export type RebalanceCause =
   | 'member-joined'
@@ -17,6 +19,7 @@ export type RebalanceCause =
   | 'rebalance-timeout'
   | 'chaos'
   | 'reset'
+  | 'administrator'
   | 'disconnected'
   | 'subscription-changed'
   | 'member-changed'
@@ -95,9 +98,9 @@ export function memberLeft(groupId: string, member: EventMember, departure: Depa
       },
     };
   }
-  if (cause === 'chaos' || cause === 'reset') {
-    const explanation = text`${plain(cause)} removed member ${plain(member.memberId)} from group ${groupName(groupId)}`;
-    return { kind: 'member-timed-out', message: `member removed by ${cause}`, explanation, fields };
+  if (cause === 'chaos' || cause === 'reset' || cause === 'administrator') {
+    const explanation = text`${plain(REMOVERS[cause])} removed member ${plain(member.memberId)} from group ${groupName(groupId)}`;
+    return { kind: 'member-timed-out', message: `member removed by ${REMOVERS[cause]}`, explanation, fields };
   }
   return {
     kind: 'member-timed-out',
@@ -120,7 +123,7 @@ export function rebalanceStarted(groupId: string, trigger: RebalanceTrigger): Br
       clientId: member?.clientId,
       reason,
       setting: settingOf(trigger),
-      limit: cause === 'chaos' || cause === 'reset' || cause === 'disconnected' ? undefined : timeoutMs,
+      limit: cause in REMOVERS || cause === 'disconnected' ? undefined : timeoutMs,
     },
   };
 }
@@ -156,7 +159,8 @@ function causeOf({ cause, member, timeoutMs }: RebalanceTrigger): string {
       return `${who} ${missed(cause, member, timeoutMs)}`;
     case 'chaos':
     case 'reset':
-      return `${cause} removed ${who}`;
+    case 'administrator':
+      return `${REMOVERS[cause]} removed ${who}`;
     case 'disconnected':
       return `${who} disconnected without leaving`;
     case 'subscription-changed':

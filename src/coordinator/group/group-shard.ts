@@ -451,6 +451,10 @@ export class GroupShard implements CoordinatorShard<GroupCommand, GroupResponse,
     return this.#offsets.groupIds();
   }
 
+  offsetsOf(groupId: string): ReturnType<OffsetStore['all']> {
+    return this.#offsets.all(groupId);
+  }
+
   offsetCountOf(groupId: string): number {
     return this.#offsets.countOf(groupId);
   }

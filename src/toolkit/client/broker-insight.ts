@@ -18,6 +18,8 @@ export interface Redirect {
 export interface BrokerInsight {
   /** Only the CLI has this. It resolves with undefined if the broker is known to lack the HTTP API. */
   explain?(options: ExplainOptions): Promise<Explanation | undefined>;
+  /** The same applies to the lines about topics and groups with which a report begins. */
+  facts?(): Promise<string[] | undefined>;
   /** Only the CLI has this, because its `groupTopics` takes a request per group. It resolves with undefined on failure. */
   groupOverviews?(): Promise<GroupOverview[] | undefined>;
   /** Returns the topics of each group's present and former members, or null where the coordinator does not know them. */

@@ -4,7 +4,6 @@ import { CLUSTER_RESOURCE_NAME, displayName } from '../../security/authorization
 import { checkedInput } from '../client/checked-input.ts';
 import { TestkitError } from '../public/errors.ts';
 import { DEFINITIONS, type OperationName, type Output } from '../public/operations.ts';
-import { explainedAdminOperations } from './admin/broker-operations.ts';
 import { adviceOperations } from './advice/operations.ts';
 import { brokerOperations } from './brokers/operations.ts';
 import { browseOperations } from './browse/operations.ts';
@@ -21,6 +20,8 @@ import { loginOperations } from './logins/operations.ts';
 import type { Complete, OperationTable } from './operation.ts';
 import { overviewOperations } from './overview/operations.ts';
 import { recordOperations } from './records/operations.ts';
+import { reportOperations } from './report/operations.ts';
+import { explainedWaits } from './report/timed-out-waits.ts';
 import { resetOperations } from './reset/operations.ts';
 import type { Session } from './session.ts';
 import { snapshotOperations } from './snapshots/operations.ts';
@@ -30,7 +31,7 @@ export const IMPLEMENTATIONS = {
   ...recordOperations,
   ...browseOperations,
   ...KAFKA_OPERATIONS,
-  ...explainedAdminOperations,
+  ...explainedWaits,
   ...explainedDeliveryOperations,
   ...clusterOperations,
   ...brokerOperations,
@@ -45,6 +46,7 @@ export const IMPLEMENTATIONS = {
   ...connectedClientOperations,
   ...adviceOperations,
   ...explainOperations,
+  ...reportOperations,
   ...overviewOperations,
 };
 

@@ -37,8 +37,8 @@ export interface ExplainOptions {
   /** Defaults to every group that the caller may describe. */
   readonly group?: string;
   /**
-   * Whether to select the findings for the report of a failed test. No group counts as working. Of more than three
-   * findings, those about groups that have committed everything are left out. The text also shortens the notes.
+   * Whether to select the findings for the report of a failed test. This leaves out the groups that show nothing unusual,
+   * and the notes of those that were inactive since the latest mark or reset. The text also shortens the notes.
    */
   readonly relevant?: boolean;
 }
@@ -63,8 +63,6 @@ export interface Finding {
   readonly topic?: string;
   readonly partition?: number;
   readonly offset?: number;
-  /** It is true if `topic` has no records because a client deleted it, and absent otherwise. */
-  readonly topicDeleted?: boolean;
 }
 
 /** The offset from which a group last fetched a partition. A client may fetch ahead of its application. */
@@ -89,4 +87,25 @@ export interface Explanation {
   readonly endedGroups?: readonly string[];
   /** The empty topics that a Metadata request auto-created with shortcuts on. It needs `relevant` and no `group`, and is absent if there are none. */
   readonly emptyAutoCreatedTopics?: readonly string[];
+}
+
+/** The start of a test, as the brokers have noted it. */
+export interface ReportMark {
+  /** Pass it as `after` to `report` or to `events`. */
+  readonly cursor: string;
+}
+
+export interface ReportOptions {
+  /** The cursor of a mark. Defaults to the last reset, or else the broker's start. Any other cursor only selects the events. */
+  readonly after?: string;
+  /** Lists only the events at or after this time, in milliseconds since the epoch. */
+  readonly since?: number;
+  /** Whether to return only the topics and groups since the latest mark or reset, as a timed-out wait shows them. */
+  readonly factsOnly?: boolean;
+}
+
+/** What has happened since a test began. */
+export interface Report {
+  /** It is meant for people, and its wording may change. */
+  readonly text: string;
 }

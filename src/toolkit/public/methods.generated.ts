@@ -4,7 +4,7 @@ import type { ChaosStatus } from './chaos.ts';
 import type { ClusterStatus } from './cluster.ts';
 import type { ConfigChanges, ConfigEntry, GroupConfigEntry } from './configs.ts';
 import type { Advice, DeliveryCheck, DeliveryReport } from './delivery.ts';
-import type { ExplainOptions, Explanation } from './explain.ts';
+import type { ExplainOptions, Explanation, Report, ReportMark, ReportOptions } from './explain.ts';
 import type { FaultStatus } from './faults.ts';
 import type { GroupDetails, GroupSummary, WaitCondition } from './groups.ts';
 import type { KdcChange, KdcStatus } from './kerberos.ts';
@@ -227,6 +227,16 @@ export abstract class PlainMethods {
   /** Says why the consumers of a group, or of every group, get no records, and what to do about it. */
   async explain(options?: ExplainOptions): Promise<Explanation> {
     return this.#call('explain', optional(options, "{ group: 'billing' }"));
+  }
+
+  /** Marks the start of a test that shares its broker without a reset, for `report`. */
+  async mark(): Promise<ReportMark> {
+    return this.#call('mark', {});
+  }
+
+  /** Returns the text that the fixtures show for a failed test: its topics and groups, findings, unhit faults and events. */
+  async report(options?: ReportOptions): Promise<Report> {
+    return this.#call('report', optional(options, '{ after: mark.cursor }'));
   }
 
   /** Shows who writes and reads which topics, with the lag and the problems of the groups. */

@@ -22,7 +22,7 @@ import type { CopyOptions, CopyStep, CopyStepOptions } from './copy.ts';
 import { type Details, define, type Need } from './definition.ts';
 import type { Advice, DeliveryCheck, DeliveryReport } from './delivery.ts';
 import type { EventOptions, EventPage } from './events.ts';
-import type { ExplainOptions, Explanation } from './explain.ts';
+import type { ExplainOptions, Explanation, Report, ReportMark, ReportOptions } from './explain.ts';
 import type { FaultRule, FaultStatus } from './faults.ts';
 import type {
   GroupDetails,
@@ -544,6 +544,19 @@ export const DEFINITIONS = {
     command: 'explain',
     example: "{ group: 'billing' }",
     needs: ['DESCRIBE GROUP'],
+  }),
+  /** Marks the start of a test that shares its broker without a reset, for `report`. */
+  mark: define('POST /marks')<NoInput, ReportMark>({
+    summary: 'Mark the start of a test for its report',
+    signature: 'mark()',
+    needs: ['DESCRIBE CLUSTER'],
+  }),
+  /** Returns the text that the fixtures show for a failed test: its topics and groups, findings, unhit faults and events. */
+  report: define('GET /report')<ReportOptions, Report>({
+    summary: 'Describe what has happened since a test began',
+    signature: 'report(options?)',
+    example: '{ after: mark.cursor }',
+    needs: [],
   }),
   /** Shows who writes and reads which topics, with the lag and the problems of the groups. */
   overview: define('GET /overview')<NoInput, Overview>({

@@ -52,6 +52,10 @@ export interface FlowGroup {
   readonly memberCount: number | null;
   /** The topics that it subscribes to or has committed an offset for, including those that do not exist. */
   readonly topics: readonly FlowRead[];
+  /** It is true for a Kafka Streams application, which commits less often than other consumers, and absent otherwise. */
+  readonly streams?: boolean;
+  /** When its offsets were last changed by a seek, in milliseconds since the epoch. It is absent if no seek is known. */
+  readonly seekTime?: number;
   /** Whether `explain` has examined it. If not, the lack of a problem says nothing about its health. */
   readonly examined: boolean;
 }

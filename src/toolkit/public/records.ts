@@ -122,6 +122,16 @@ export class KafkaRecord implements RecordData {
     return this.value?.toString() ?? null;
   }
 
+  /** Test runners print this in a failed assertion, in which a Buffer would take one line for each byte. */
+  toJSON(): object {
+    const textOf = (bytes: Bytes | null): unknown => {
+      const text = bytes?.toString() ?? null;
+      return text?.includes('\uFFFD') ? { base64: bytes!.toString('base64') } : text;
+    };
+    const rawHeaders = this.rawHeaders.map(([name, value]) => [name, textOf(value)]);
+    return { ...this, key: textOf(this.key), value: textOf(this.value), rawHeaders };
+  }
+
   /** Returns the decoded value if it has a schema, and otherwise parses it as JSON. Returns `null` for a tombstone. */
   json<T = unknown>(): T {
     if (this.decodedValue !== undefined) return this.decodedValue as T;

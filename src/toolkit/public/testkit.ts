@@ -34,8 +34,8 @@ export abstract class Testkit extends PlainMethods {
   readonly #call: Backend;
 
   protected constructor(backend: Backend) {
-    super(backend);
-    this.#call = backend;
+    super(withCallerStack(backend));
+    this.#call = withCallerStack(backend);
   }
 
   /**
@@ -184,6 +184,18 @@ export abstract class Testkit extends PlainMethods {
     }
     return [...events];
   }
+}
+
+/** An error is created in a timer or a socket's callback, whose stack lacks the line that awaits the call. */
+function withCallerStack(backend: Backend): Backend {
+  return async function call(name, input, signal) {
+    try {
+      return await backend(name, input, signal);
+    } catch (error) {
+      if (error instanceof TestkitError) Error.captureStackTrace(error, call);
+      throw error;
+    }
+  };
 }
 
 function checkedSignal(signal: AbortSignal | undefined): AbortSignal | undefined {

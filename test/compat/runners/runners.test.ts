@@ -73,15 +73,16 @@ describe('the fixtures in the packed package', { timeout: TIMEOUT_MS }, () => {
       .flatMap(({ assertionResults }) => assertionResults)
       .filter(({ status }) => status !== 'passed')
       .map(({ title, failureMessages }) => [title, failureMessages.join('\n')]);
-    const report = /wanted.*Ottla events:.*topic-created: [^\n]*evidence.*NOT_ENOUGH_REPLICAS[^\n]*was never hit/s;
+    const report =
+      /wanted.*Ottla's report:\s+Written since this test began: .*NOT_ENOUGH_REPLICAS[^\n]*was never hit.*topic-created: [^\n]*evidence/s;
     expect(failures, output).toEqual([
       ['fails with a report', expect.stringMatching(report)],
-      ['fails with its own events', expect.stringMatching(/Ottla events:\s+\S+ topic-created: .* topic own /)],
+      ['fails with its own events', expect.stringMatching(/Events:\s+\S+ topic-created: .* topic own /)],
       ['is refused', expect.stringContaining('{ reset: false }')],
     ]);
     expect(numPassedTests, output).toBe(passed);
     expect(output).toMatch(report);
-    expect(output).toMatch(/Ottla findings:\s+Problem: Group "crm"/);
+    expect(output).toMatch(/Problem: Group "crm"/);
     expect(output).not.toMatch(/open handle|Unhandled|failed to run|Failed Suites/);
     expect(readdirSync(join(folder.path, 'tmp')).filter((name) => name.startsWith('ottla'))).toEqual([]);
   });

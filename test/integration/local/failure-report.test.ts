@@ -6,6 +6,7 @@ import { BrokerPool } from '../../../src/local/fixtures/broker-pool.ts';
 import { failureReport } from '../../../src/local/fixtures/failure-report.ts';
 import { planOf, prepare, startKafka } from '../../../src/local/fixtures/lifecycle.ts';
 import { findingLines } from '../../../src/toolkit/client/admin/failure-findings.ts';
+import { readCondition } from '../../../src/toolkit/control-api/explain/evidence.ts';
 import { startTestkit } from '../../support/clusters/front-ends.ts';
 import { clientOf } from '../control-api/reset/clients.ts';
 
@@ -25,24 +26,27 @@ test('the report explains a closed consumer until the reset', async () => {
   await consumer.run({ eachMessage: async () => undefined });
   await fetched;
   await consumer.disconnect();
-  expect(await failureReport(kafka)).toContain('\nOttla findings:\n  Note: Group "crm" started at the end of "orders"');
+  expect(await failureReport(kafka)).toContain('\nNote: Group "crm" started at the end of "orders"');
   await prepare(kafka, plan);
-  expect(await failureReport(kafka)).not.toContain('findings');
+  expect(await failureReport(kafka)).not.toContain('crm');
 });
 
 test.each([
   ['fails', () => Promise.reject(new Error('refused'))],
   ['never ends', () => new Promise<never>(() => undefined)],
-])('an explanation that %s is left out, even under fake timers', async (outcome, explain) => {
+])('an explanation that %s is left out', async (outcome, explain) => {
+  const lines = await findingLines({ timer: systemTimer, limitMs: 1, explain }, []);
+  expect(lines.join().includes('did not finish')).toBe(outcome === 'never ends');
+});
+
+test('a late explanation leaves the facts and the events, even under fake timers', async () => {
   const kafka = await start();
   await kafka.createTopic('evidence');
-  vi.spyOn(kafka, 'explain').mockImplementation(explain);
+  const run = vi.spyOn(readCondition, 'run').mockImplementation(() => new Promise<never>(() => undefined));
+  onTestFinished(() => run.mockRestore());
   vi.useFakeTimers();
   const report = await failureReport(kafka).finally(() => vi.useRealTimers());
-  expect(report).toContain('evidence');
-  expect(report).not.toContain('findings');
-  const lines = await findingLines({ timer: systemTimer, limitMs: 1, explain }, []);
-  for (const text of [report, lines.join()]) expect(text.includes('did not finish')).toBe(outcome === 'never ends');
+  expect(report).toMatch(/\nWritten since .*evidence \+0.*did not finish.*topic-created: .*evidence/s);
 });
 
 test.each([false, true])("the report begins with the set-up's deleted topics (lazy set-up: %s)", async (isLazy) => {
@@ -59,7 +63,9 @@ test.each([false, true])("the report begins with the set-up's deleted topics (la
     await release();
   }
   await file.release();
-  expect(await failureReport((await pool.acquire(plan, 'test')).kafka)).toMatch(/^Ottla events/);
+  expect(await failureReport((await pool.acquire(plan, 'test')).kafka)).toMatch(
+    /^Ottla's report:\nWritten since this test began/,
+  );
 });
 
 test('reports leave out the many groups that got everything', async () => {
@@ -95,7 +101,7 @@ test('the groups of tests that passed without committing share one line in every
   expect(findings).toHaveLength(24);
   expect(JSON.stringify(findings)).not.toMatch(/poll/);
   expect(await findingLines({ timer: systemTimer, explain: () => kafka.explain() }, [])).toEqual([text]);
-  expect(await failureReport(kafka)).toContain(`\nOttla findings:\n  ${text}`);
+  expect(await failureReport(kafka)).toContain(`\n${text}\n`);
 });
 
 async function autoCreate(kafka, ...names) {
@@ -110,7 +116,7 @@ test.each(['broker', 'processes'])('the report names the auto-created topics tha
   await kafka.produce('written', [{ value: 'a' }]);
   for (const topic of ['recreated', 'deleted']) await kafka.deleteTopic(topic);
   await kafka.createTopic('recreated');
-  expect(await failureReport(kafka)).toMatch(/Topic "empty" was auto-created .*OTTLA_SHORTCUTS=minimal\.$/);
+  expect(await failureReport(kafka)).toMatch(/Topic "empty" was auto-created .*OTTLA_SHORTCUTS=minimal\.$/m);
   expect(await kafka.explain()).toEqual({ findings: [], positions: [], text: '' });
   await kafka.reset({ deleteTopics: false });
   expect(await failureReport(kafka)).not.toContain('auto-created');
@@ -133,12 +139,8 @@ test('a broker without shortcuts names none', async () => {
   expect(await kafka.explain({ relevant: true })).not.toHaveProperty('emptyAutoCreatedTopics');
 });
 
-test.each([
-  ['throws', () => JSON.parse('')],
-  ['has no text', async () => undefined],
-])('a report never rejects, even if a stub of the explanation %s', async (_outcome, explain) => {
+test('a report never rejects, even if its broker has stopped', async () => {
   const kafka = await start();
-  await kafka.createTopic('evidence');
-  vi.spyOn(kafka, 'explain').mockImplementation(explain);
-  expect(await failureReport(kafka)).toMatch(/topic-created: .*evidence[^\n]*$/);
+  await kafka.stop();
+  expect(await failureReport(kafka)).toMatch(/^Ottla's report is not available\. .*stopped/);
 });

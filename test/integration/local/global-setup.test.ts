@@ -62,7 +62,7 @@ describe('the global set-up', { timeout: 120_000 }, () => {
     });
     expect(stderr.match(/^ottla: .*/gm)).toEqual([
       expect.stringContaining('Shortcuts are off'),
-      expect.stringContaining('injected these errors'),
+      expect.stringContaining('the broker saw this'),
     ]);
     expect(stderr.match(/on purpose.*"auto"/g)).toHaveLength(1);
   });

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { itemsOf } from '../../../src/toolkit/console/overview/items.ts';
 import { layOut } from '../../../src/toolkit/console/overview/layout.ts';
-import { ratesOf, withSample } from '../../../src/toolkit/console/overview/rates.ts';
+import { ratesOf as ratesWith, standstillsOf, withSample } from '../../../src/toolkit/console/overview/rates.ts';
 import { COLUMN_ITEMS_MAX, select } from '../../../src/toolkit/console/overview/selection.ts';
 import { distinctParts } from '../../../src/toolkit/console/overview/short-names.ts';
 import { steadyLayout } from '../../../src/toolkit/console/overview/steady-layout.ts';
@@ -34,6 +34,7 @@ const producer = (clientId: string, name: string, groups: string[] = []): FlowCl
 });
 const stuck = (id: string) =>
   ({ cause: 'stuck-at-record', problem: true, message: '', remedy: '', group: id }) as const;
+const ratesOf = (history: Overview[]) => ratesWith(history, history.reduce(standstillsOf, new Map()));
 const items = (parts: Partial<Overview>) => itemsOf(overview(parts), ratesOf([overview(parts)]));
 const names = (list: readonly { name: string }[]) => list.map(({ name }) => name);
 const PLAIN = { search: '', showsIdle: false, showsInternal: false };
@@ -102,14 +103,28 @@ it('counts a group as moving only if it commits, and marks it once it has stood 
   expect(after(12_000)).toMatchObject([{ mark: 'Behind', hasProblem: false, movingTopics: [] }, fine]);
 });
 
-it('does not mark a group that the broker calls working, although it has not committed for a while', () => {
-  const streams = { ...group('streams', 'a'), topics: [{ topic: 'a', lag: 5, committed: 1 }] };
-  const working = { cause: 'unknown', problem: false, message: 'It is working.', remedy: '', group: 'streams' };
-  const markWith = (notes) => {
-    const at = (time: number) => overview({ time, topics: [topic('a')], groups: [streams], notes });
-    return itemsOf(at(12_000), ratesOf([at(0), at(12_000)])).consumers[0].mark;
+it('gives Kafka Streams a longer time before it marks it', () => {
+  const at = (time: number) =>
+    overview({ time, topics: [topic('a')], groups: [{ ...group('app', 'a'), streams: true }] });
+  const markAt = (time: number) => itemsOf(at(time), ratesOf([at(0), at(time)])).consumers[0].mark;
+  expect([markAt(60_000), markAt(62_000)]).toEqual([null, 'Behind']);
+});
+
+it('steadily marks a group whose consumer keeps crashing, but not one that had ended before', () => {
+  const marksWith = (memberCounts: number[]) => {
+    const history = memberCounts.map((memberCount, index) =>
+      overview({ time: index * 10_000, topics: [topic('a')], groups: [{ ...group('app', 'a'), memberCount }] }),
+    );
+    return history.map((latest, index) => itemsOf(latest, ratesOf(history.slice(0, index + 1))).consumers[0].mark);
   };
-  expect([markWith([working]), markWith([])]).toEqual([null, 'Behind']);
+  expect(marksWith([1, 0, 0, 1, 0])).toEqual([null, 'Behind', 'Behind', 'Behind', 'Behind']);
+  expect(marksWith([0, 0, 0])).toEqual([null, null, null]);
+});
+
+it('does not count a seek as traffic', () => {
+  const at = (time: number, committed: number, seekTime?: number) =>
+    overview({ time, groups: [{ ...group('app', 'a', committed), seekTime }] });
+  expect(ratesOf([at(0, 0), at(1000, 1300, 500), at(2000, 1302, 500)]).groups.get('app')).toBe(2);
 });
 
 it("places a problem and traffic before a sink's quiet topics", () => {

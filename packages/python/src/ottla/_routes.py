@@ -74,6 +74,8 @@ ROUTES = {
     "verifyDelivery": ("POST", "/delivery/verify"),
     "advice": ("GET", "/advice"),
     "explain": ("GET", "/explain"),
+    "mark": ("POST", "/marks"),
+    "report": ("GET", "/report"),
     "overview": ("GET", "/overview"),
     "advance": ("POST", "/advance"),
     "kdc": ("GET", "/kdc"),

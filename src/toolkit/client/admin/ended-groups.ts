@@ -24,7 +24,7 @@ function hasStopped({ cause, offset }: Finding): boolean {
   return cause === 'no-members' && offset !== undefined;
 }
 
-export function isCommon(finding: Finding): boolean {
+function isCommon(finding: Finding): boolean {
   return !isSpecific(finding) && !hasStopped(finding);
 }
 

@@ -49,21 +49,24 @@ export async function findingLines(explainer: Explainer, omitted: readonly strin
 
 /** Returns the error to throw in place of `timeout`. It never rejects. */
 export async function explainedTimeout(
-  explainer: Explainer,
+  explainer: Explainer & { facts(): Promise<readonly string[] | undefined> },
   condition: WaitCondition,
   timeout: PollTimeoutError,
 ): Promise<TestkitError> {
   const { group, filter, atLeast }: { group?: string; filter?: string; atLeast?: number } = condition;
   // Any group may be the one that should have written the records, but none explains a missing topic or leader.
-  if ((group ?? filter ?? atLeast) === undefined) return timeout;
-  const explanation = await attempt(explainer, group === undefined ? {} : { group });
+  const isExplained = (group ?? filter ?? atLeast) !== undefined;
+  const [facts = [], explanation] = await Promise.all([
+    explainer.facts().catch(() => undefined),
+    isExplained ? attempt(explainer, group === undefined ? {} : { group }) : { findings: [] },
+  ]);
   const { findings } = explanation;
-  if (findings.length === 0) return timeout;
+  if (facts.length + findings.length === 0) return timeout;
   // The hint about commit intervals is a guess, which misleads once the cause is known.
   const first = findings.some(outlastsCommit) ? timeout.withoutGuess() : timeout.message;
   // The caller waited for a named group, so all its notes matter.
   const lines = group === undefined ? reportLinesOf(explanation) : linesOf(findings);
-  return new ExplainedTimeoutError([first, ...lines], explainer.shell);
+  return new ExplainedTimeoutError([first, ...facts, ...lines], explainer.shell);
 }
 
 function outlastsCommit({ cause, problem }: Finding): boolean {

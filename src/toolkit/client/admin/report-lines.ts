@@ -3,7 +3,7 @@ import { eachKeyFirst, firstOfEach } from '../../../base/grouped-by.ts';
 import { abbreviatedList, counted, quoted } from '../../../base/phrases.ts';
 import type { Wording } from '../../../base/suggestion.ts';
 import type { Explanation, Finding } from '../../public/explain.ts';
-import { endedGroupsLine, isCommon, isSpecific, kindsOf, quotedOf } from './ended-groups.ts';
+import { endedGroupsLine, isSpecific, kindsOf, quotedOf } from './ended-groups.ts';
 import { lineOf } from './finding-text.ts';
 
 const NOTE_LINES_MAX = 20;
@@ -23,11 +23,9 @@ export function relevantFindings(findings: readonly Finding[]): readonly Finding
 export type Reported = Pick<Explanation, 'findings' | 'endedGroups' | 'emptyAutoCreatedTopics'>;
 
 export function reportLinesOf(reported: Reported): Wording[] {
-  const { endedGroups = [], emptyAutoCreatedTopics = [] } = reported;
-  const { deletions, findings } = splitDeletions(reported.findings);
+  const { findings, endedGroups = [], emptyAutoCreatedTopics = [] } = reported;
   const { groups, kinds } = sharedFindings({ findings, endedGroups });
   const shared = groups.size > 0 ? [endedGroupsLine(groups.size, kinds)] : [];
-  if (deletions.length > 0) shared.push(deletionsLine(deletions, endedGroups));
 
   const separate = findings.filter((each) => !isInjected(each) && !groups.has(each.group));
   const problems = separate.filter(({ problem }) => problem);
@@ -65,33 +63,6 @@ function sharedFindings({ findings, endedGroups }: Reported): { groups: Set<Find
   const groups = new Set(ofQuiet.map(({ group }) => group));
   if (groups.size <= SEPARATE_ENDED_GROUPS_MAX) return { groups: new Set(), kinds: [] };
   return { groups, kinds: kindsOf(ofQuiet) };
-}
-
-/** Separates the notes about deleted topics, if there are several. They replace the common notes of their groups. */
-function splitDeletions(all: readonly Finding[]): { deletions: readonly Finding[]; findings: readonly Finding[] } {
-  const deletions = all.filter(({ topicDeleted }) => topicDeleted);
-  if (deletions.length < 2) return { deletions: [], findings: all };
-
-  const groups = new Set<Finding['group']>(deletions.flatMap(({ group }) => group ?? []));
-  const isReplaced = (each: Finding): boolean => groups.has(each.group) && !each.problem && isCommon(each);
-  return { deletions, findings: all.filter((each) => !each.topicDeleted && !isReplaced(each)) };
-}
-
-/** A consumer that is still running comes first, because its topic is the most likely to have been deleted too early. */
-function deletionsLine(deletions: readonly Finding[], endedGroups: readonly Finding['group'][]): string {
-  const rank = ({ group }: Finding): number => Number(endedGroups.includes(group));
-  const sorted = deletions.toSorted((a, b) => rank(a) - rank(b));
-  const topics = sorted.map(({ topic }) => topic!);
-  const groups = sorted.flatMap(({ group }) => group ?? []);
-
-  const readers = groups.length > 0 ? [namesOf('group', groups)] : [];
-  if (groups.length < sorted.length) readers.push('consumers without a group');
-  return `Note: A client deleted ${namesOf('topic', topics)}, which ${readers.join(', and ')} had been reading. Check that no clean-up ran too early.`;
-}
-
-function namesOf(noun: string, names: readonly string[]): string {
-  const distinct = [...new Set(names)];
-  return `${distinct.length === 1 ? noun : `${noun}s`} ${abbreviatedList(distinct.map(quoted))}`;
 }
 
 function isInjected({ cause }: Finding): boolean {

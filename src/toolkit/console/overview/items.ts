@@ -92,12 +92,9 @@ export function itemsOf(overview: Overview, rates: Rates, order: WriteOrder = wr
     const isActive = (group.memberCount ?? 0) > 0;
     const keyOf = (topic: string): string => readKey({ group: group.id, topic });
     const movingTopics = topics.filter((topic) => rates.reads.get(keyOf(topic)));
-    const ownNotes = allNotes.filter((each) => each.group === group.id && each.cause !== 'no-members');
-    const notes = ownNotes.filter((each) => !isHealthy(each));
-    // The broker knows which groups commit less often than the rates expect.
-    const mayBeStalled = isActive && !ownNotes.some(isHealthy);
+    const notes = allNotes.filter((each) => each.group === group.id && each.cause !== 'no-members' && !isHealthy(each));
     const isWaiting = (topic: string): boolean =>
-      (mayBeStalled && rates.stalled.has(keyOf(topic))) ||
+      (!folded.has(group.id) && rates.stalled.has(keyOf(topic))) ||
       notes.some((note) => note.topic === topic && (STANDSTILLS.includes(note.cause) || !movingTopics.includes(topic)));
     const waitingTopics = own.length > 0 ? [] : topics.filter(isWaiting);
     const mildMark = waitingTopics.length > 0 ? 'Behind' : inputMark;

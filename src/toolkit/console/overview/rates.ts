@@ -1,4 +1,4 @@
-import type { FlowRead, Overview } from '../../public/overview.ts';
+import type { FlowGroup, FlowRead, Overview } from '../../public/overview.ts';
 
 /** Records per second, by the name of a topic or group. A name is absent until its offsets have been seen twice. */
 export interface Rates {
@@ -6,9 +6,12 @@ export interface Rates {
   readonly groups: ReadonlyMap<string, number>;
   /** The rate of each group in each topic, by `readKey`. */
   readonly reads: ReadonlyMap<string, number>;
-  /** The `readKey` of each group and topic with a lag and no commit throughout the window. */
+  /** The `readKey` of each group and topic with a lag and no commit for some time, in which the group had members. */
   readonly stalled: ReadonlySet<string>;
 }
+
+/** For each `readKey` with a lag, the time since which its offsets have not changed. */
+export type Standstills = ReadonlyMap<string, { sinceMs: number; committed: number | null; hadMembers: boolean }>;
 
 export function readKey({ group, topic }: { group: string; topic: string }): string {
   return `${topic} ${group}`;
@@ -17,6 +20,8 @@ export function readKey({ group, topic }: { group: string; topic: string }): str
 /** Many clients commit every five seconds, so a shorter window would make their groups seem to stop and start. */
 const WINDOW_MS = 15_000;
 const STALLED_MS = 10_000;
+/** Kafka Streams commits every thirty seconds, and may miss one commit. */
+const STREAMS_STALLED_MS = 62_000;
 
 /** Returns the overviews that the next rates need, oldest first. */
 export function withSample(history: readonly Overview[], latest: Overview): Overview[] {
@@ -25,9 +30,22 @@ export function withSample(history: readonly Overview[], latest: Overview): Over
   return [...(recent.length > 0 ? recent : earlier.slice(-1)), latest];
 }
 
-export function ratesOf(history: readonly Overview[]): Rates {
+/** A consumer that keeps crashing is a member only now and then, so a standstill outlasts its members. */
+export function standstillsOf(earlier: Standstills, latest: Overview): Standstills {
+  const behind = readsOf(latest).filter(({ lag }) => lag);
+  return new Map(
+    behind.map(({ key, committed, group }) => {
+      const known = earlier.get(key);
+      const { sinceMs = latest.time, hadMembers = false } = known?.committed === committed ? known : {};
+      return [key, { sinceMs, committed, hadMembers: hadMembers || (group.memberCount ?? 0) > 0 }];
+    }),
+  );
+}
+
+export function ratesOf(history: readonly Overview[], standstills: Standstills): Rates {
   const [topics, groups, reads] = [new Map<string, number>(), new Map<string, number>(), new Map<string, number>()];
   const latest = history.at(-1)!;
+  const seekTimes = new Map(latest.groups.map(({ id, seekTime }) => [id, seekTime]));
   const firsts = new Map<string, { time: number; offsets: number }>();
   for (const overview of history) {
     const { time } = overview;
@@ -39,24 +57,27 @@ export function ratesOf(history: readonly Overview[]): Rates {
       else if (overview === latest) rates.set(key, ((offsets - first.offsets) * 1000) / (time - first.time));
     };
     for (const { name, records } of overview.topics) sample(topics, name, records);
-    for (const { key, committed } of readsOf(overview)) sample(reads, key, committed);
+    for (const { key, committed, group } of readsOf(overview))
+      if (group.seekTime === seekTimes.get(group.id)) sample(reads, key, committed);
   }
   for (const { key, group } of readsOf(latest)) {
-    if (reads.has(key)) groups.set(group, (groups.get(group) ?? 0) + reads.get(key)!);
+    if (reads.has(key)) groups.set(group.id, (groups.get(group.id) ?? 0) + reads.get(key)!);
   }
-  return { topics, groups, reads, stalled: stalledReads(history) };
+  return { topics, groups, reads, stalled: stalledReads(latest, standstills) };
 }
 
-function stalledReads(history: readonly Overview[]): Set<string> {
-  const [oldest, latest] = [history[0]!, history.at(-1)!];
-  if (latest.time - oldest.time < STALLED_MS) return new Set();
-  const behind = (overview: Overview) => readsOf(overview).filter(({ lag }) => lag);
-  const before = new Map(behind(oldest).map(({ key, committed }) => [key, committed]));
-  return new Set(behind(latest).flatMap(({ key, committed }) => (before.get(key) === committed ? key : [])));
+function stalledReads(latest: Overview, standstills: Standstills): Set<string> {
+  const stalled = readsOf(latest).filter(({ key, group }) => {
+    const standstill = standstills.get(key);
+    return (
+      standstill?.hadMembers && latest.time - standstill.sinceMs >= (group.streams ? STREAMS_STALLED_MS : STALLED_MS)
+    );
+  });
+  return new Set(stalled.map(({ key }) => key));
 }
 
-function readsOf({ groups }: Overview): (FlowRead & { group: string; key: string })[] {
-  return groups.flatMap(({ id: group, topics }) =>
-    topics.map((read) => ({ ...read, group, key: readKey({ group, topic: read.topic }) })),
+function readsOf({ groups }: Overview): (FlowRead & { group: FlowGroup; key: string })[] {
+  return groups.flatMap((group) =>
+    group.topics.map((read) => ({ ...read, group, key: readKey({ group: group.id, topic: read.topic }) })),
   );
 }

@@ -13,23 +13,18 @@ import { readEvents, WATCH_MS, watchEvents } from './node-events.ts';
 const CALL_TIMEOUT_MS = 10_000;
 /** The shortest time between two reads of one call, so that a flood of events that do not match costs little. */
 const READ_INTERVAL_MS = 25;
-/** No event is this far ahead of any broker's clock, so a call with such a `since` asks only for a cursor. */
-const FAR_FUTURE_MS = 86_400_000;
-/** The fixtures take a cursor before each test, so a broker that hangs must not delay that call. */
-const CURSOR_TIMEOUT_MS = 50;
 
 export async function clusterEvents(session: Session, input: Input<'events'>): Promise<EventPage> {
   const { after = '', waitMs = 0, limit = null, ...filter } = input;
   const { clock, signal } = session;
-  const cursor = parseCursor(after);
-  if (after === '' && waitMs === 0 && Number(filter.since ?? 0) > clock.nowMs() + FAR_FUTURE_MS)
-    return currentCursor(session, filter);
+  // The page's cursor is no longer that of the mark.
+  const { markId, ...cursor } = parseCursor(after);
 
   const deadlineMs = clock.monotonicMs() + waitMs;
   let dropped = false;
   for (;;) {
     const readAtMs = clock.monotonicMs();
-    const page = await unlessAborted(readPage(session, cursor, filter, limit), signal);
+    const page = await unlessAborted(readPage(session, cursor, { filter, limit, timeoutMs: CALL_TIMEOUT_MS }), signal);
     dropped ||= page.dropped;
     const remainingMs = Math.ceil(deadlineMs - clock.monotonicMs());
     if (page.events.length > 0 || remainingMs <= 0) return { ...page, dropped };
@@ -39,21 +34,11 @@ export async function clusterEvents(session: Session, input: Input<'events'>): P
   }
 }
 
-/** Returns a page without events. For a broker that does not respond at once, its cursor has the time instead. */
-async function currentCursor(session: Session, filter: EventFilter): Promise<EventPage> {
-  const cursor: Cursor = { positions: new Map(), sinceMs: session.clock.nowMs() };
-  const memberIds = session.cluster.memberIds().filter((nodeId) => (filter.nodeId ?? nodeId) === nodeId);
-  await Promise.race([readPage(session, cursor, filter, null), pause(session, CURSOR_TIMEOUT_MS)]);
-  const unreachable = memberIds.filter((nodeId) => !cursor.positions.has(nodeId));
-  return { events: [], cursor: cursorText(cursor), dropped: false, unreachable };
-}
-
 /** Advances `cursor` past the events that it reads. A broker that cannot be reached keeps its position. */
-async function readPage(
+export async function readPage(
   { cluster, caller }: Session,
   cursor: Cursor,
-  filter: EventFilter,
-  limit: number | null,
+  { filter, limit, timeoutMs }: { filter: EventFilter; limit: number | null; timeoutMs: number },
 ): Promise<EventPage> {
   const unreachable: number[] = [];
   let dropped = false;
@@ -62,7 +47,7 @@ async function readPage(
       const after = cursor.positions.get(nodeId) ?? null;
       const since = Math.max(Number(filter.since ?? 0), after === null ? cursor.sinceMs : 0);
       const args = { caller, filter: { ...filter, since }, after, limit };
-      const page = await cluster.call(nodeId, readEvents, args, CALL_TIMEOUT_MS);
+      const page = await cluster.call(nodeId, readEvents, args, timeoutMs);
       cursor.positions.set(nodeId, page.position);
       dropped ||= page.dropped;
       return page.events;

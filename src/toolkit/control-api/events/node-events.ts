@@ -51,7 +51,7 @@ export const readEvents: NodeOperation<
       const visible = matches(event, filter) ? view.of(event, content) : null;
       if (visible !== null) events.push(visible);
     }
-    return { events: events.reverse(), position: { incarnation, sequence: recent.sequence }, dropped };
+    return { events: events.reverse(), position: positionOf(node), dropped };
   },
 };
 
@@ -106,6 +106,10 @@ export const clearEvidence: NodeOperation<readonly LiveMember[], readonly string
     return previous;
   },
 };
+
+export function positionOf(node: TestkitNode): Position {
+  return { incarnation: incarnationOf(node), sequence: node.events.recent.sequence };
+}
 
 class Incarnation {
   id: string | null = null;

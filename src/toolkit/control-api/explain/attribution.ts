@@ -99,6 +99,15 @@ export function attribute(
   };
 }
 
+/** Returns when a client that does not read the partition last changed the group's offset there, or 0. */
+export function seekTime({ outsideCommits, reads }: Evidence, group: string, name: string): number {
+  const isReader = (client: Read['client']): boolean =>
+    reads.get(name)?.some((read) => identity(read.client) === identity(client)) === true;
+  return highest(outsideCommits.get(name) ?? [], (each) =>
+    each.group === group && !isReader(each.client) ? each.timeMs : 0,
+  );
+}
+
 const WITHOUT_LOOKUPS = new WeakMap<Evidence['members'], ReadonlyMap<string, readonly MemberNote[]>>();
 
 /**

@@ -18,18 +18,12 @@ export async function findEmptyTopics(inquiry: Inquiry, subject: GroupCase): Pro
     (topic) => !topicsByName.has(topic) && inquiry.mayDescribe('TOPIC', topic),
   );
   const topics = [...new Set([...subject.topics, ...missing])].filter((topic) => !used.has(topic));
-  const consumers = subject.lastRun.length > 0 ? subject.lastRun : subject.lookups;
-  const startMs = consumers.reduce((timeMs, { firstMs }) => Math.min(timeMs, firstMs), consumers[0]?.firstMs ?? 0);
 
   const found: EmptyTopic[] = [];
   for (const topic of topics.slice(0, EMPTY_TOPICS_MAX)) {
-    const deletedMs = deletionMs(inquiry, topic);
     const partitionCount = topicsByName.get(topic)?.partitions.size ?? null;
-    const other = await similarTopic({ ...inquiry, topics: subject.topics }, topic);
-    // A deletion explains why the topic is empty, unless it belonged to a set-up that ended before the consumers started.
-    const wasSetUp = partitionCount !== null && startMs >= (deletedMs ?? 0);
-    const isInDoubt = deletedMs === undefined || (wasSetUp && other !== null && isMisspelling(topic, other));
-    found.push({ topic, partitionCount, similar: isInDoubt ? other : null, deletedMs });
+    const similar = await similarTopic({ ...inquiry, topics: subject.topics }, topic);
+    found.push({ topic, partitionCount, similar, deletedMs: deletionMs(inquiry, topic) });
   }
   return found;
 }

@@ -32,9 +32,9 @@ const REMEDIES: { readonly [kind in EventKind]?: string } = {
 };
 
 /** Like `events()`, this needs the permission to describe the cluster. */
-export async function visibleEvents({ caller }: Inquiry, kinds: readonly EventKind[]): Promise<KafkaEvent[]> {
+export async function visibleEvents({ caller, evidence }: Inquiry, kinds: readonly EventKind[]): Promise<KafkaEvent[]> {
   if (!caller.permissions().allowsSilently('DESCRIBE', 'CLUSTER', CLUSTER_RESOURCE_NAME)) return [];
-  return eventsOf(caller, kinds);
+  return (await eventsOf(caller, kinds)).filter(({ group, time }) => !evidence.isDeleted(group, time));
 }
 
 export function topicsIn({ topic, details }: KafkaEvent): string[] {
@@ -94,16 +94,20 @@ export function precedesJoin(event: KafkaEvent): boolean {
   return event.kind !== 'fault-hit' && event.kind !== 'streams-group-blocked';
 }
 
-export function eventFindings(events: readonly KafkaEvent[]): Finding[] {
+/** `isOfConsumer` is true if the events are known to be those of a group's clients. */
+export function eventFindings(events: readonly KafkaEvent[], isOfConsumer = false): Finding[] {
   const distinct = new Map(
     events.map((event) => [JSON.stringify([event.kind, event.group, event.topic, event.clientId]), event]),
   );
   return [...groupedBy(distinct.values(), ({ kind }) => kind).values()].flatMap((all) =>
-    eachTopicFirst(all.toReversed()).slice(0, FINDINGS_PER_KIND_MAX).reverse().map(findingOf),
+    eachTopicFirst(all.toReversed())
+      .slice(0, FINDINGS_PER_KIND_MAX)
+      .reverse()
+      .map((event) => findingOf(event, isOfConsumer)),
   );
 }
 
-export function findingOf(event: KafkaEvent): Finding {
+export function findingOf(event: KafkaEvent, isOfConsumer = false): Finding {
   const { group, topic } = event;
   const cause = causeOf(event.kind);
   const sentence = suggestionOf(event)?.summary ?? event.message;
@@ -111,14 +115,15 @@ export function findingOf(event: KafkaEvent): Finding {
     cause,
     problem: cause !== 'fault-hit' && !isOfProducer(event),
     message: `${sentence.charAt(0).toUpperCase()}${sentence.slice(1).replace(/\.$/, '')}.`,
-    ...remedyFor(event, REMEDIES[event.kind] ?? ''),
+    ...remedyFor(event, isOfConsumer),
     ...(group !== undefined && { group }),
     ...(topic !== undefined && { topic }),
   };
 }
 
-function remedyFor(event: KafkaEvent, general: string): Remedy {
+function remedyFor(event: KafkaEvent, isOfConsumer: boolean): Remedy {
   const { kind, topic, setting, details } = event;
+  const general = REMEDIES[kind] ?? '';
   if (kind === 'fault-hit') return remedyWith(general, 'To remove all faults, run', ['fault', 'remove', '--all']);
   if (event.error === 'UNKNOWN_SERVER_ERROR')
     return { remedy: "The failure is in the broker. Remove the cause that the message or the broker's log names." };
@@ -134,5 +139,7 @@ function remedyFor(event: KafkaEvent, general: string): Remedy {
   if (details['operation'] !== 'DESCRIBE' || command[1] !== 'add')
     return remedyWith(restart, 'To allow it, run', command);
   // A Metadata request does not show whether its client reads or writes, and the event's command assumes a producer.
+  if (!isOfConsumer)
+    return remedyWith(`${restart} A consumer needs Read in place of Write.`, 'To allow a producer, run', command);
   return remedyWith(restart, 'To allow a consumer, run', command.with(command.indexOf('--operation') + 1, 'Read'));
 }

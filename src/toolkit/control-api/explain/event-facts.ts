@@ -1,4 +1,4 @@
-/** Lists the latest events where no cause fits. The events must be those that the caller may see. */
+/** Lists the latest unusual events that no finding covers. The events must be those that the caller may see. */
 
 import { suggestionOf } from '../../../base/event-text.ts';
 import { groupedBy } from '../../../base/grouped-by.ts';
@@ -8,22 +8,14 @@ import type { Finding } from '../../public/explain.ts';
 import { RECENT_MS, topicsIn } from './event-causes.ts';
 import { EVENT_ROLES } from './event-roles.ts';
 import type { GroupCase } from './group-case.ts';
-import { duration, paragraph } from './wording.ts';
+import { duration } from './wording.ts';
 
 const FACTS_MAX = 4;
-/** A join or a rebalance can explain a pause, but not for longer than this. */
-const ROUTINE_MS = 12_000;
 
-export function withFacts(finding: Finding, subject: GroupCase, events: readonly KafkaEvent[]): Finding {
-  const topics = new Set(subject.topics);
-  const own = events.filter((event) => {
-    const isOldRoutine = EVENT_ROLES[event.kind].isRoutine && subject.nowMs - event.time > ROUTINE_MS;
-    if (isOldRoutine && !subject.isAfterFailure && !isFailover(event)) return false;
-    if (event.group !== undefined) return event.group === subject.id;
-    const named = topicsIn(event);
-    return named.length > 0 ? named.some((each) => topics.has(each)) : subject.clientIds.includes(event.clientId ?? '');
-  });
-  return { ...finding, message: paragraph(finding.message, own.length > 0 && factsOf(own, subject.nowMs)) };
+export function isOfGroup({ id, topics, clientIds }: GroupCase, event: KafkaEvent): boolean {
+  if (event.group !== undefined) return event.group === id;
+  const named = topicsIn(event);
+  return named.length > 0 ? named.some((each) => topics.includes(each)) : clientIds.includes(event.clientId ?? '');
 }
 
 /** `covered` has the topics that other findings are about. It is null if there are no other findings. */
@@ -43,8 +35,7 @@ export function unusualEvents(
     details['cause'] === 'replica-returned' && time >= (failoverMsByTopic.get(topic) ?? Infinity);
   const unusual = recent.filter((each) => !EVENT_ROLES[each.kind].isRoutine || isFailover(each) || endsOutage(each));
   if (unusual.length === 0) return [];
-  const who = covered === null ? 'No client' : 'No client of another topic';
-  const message = `${who} shows a known cause now. ${factsOf(unusual, nowMs)}`;
+  const message = `${covered === null ? 'No client shows a known cause now. ' : ''}${factsOf(unusual, nowMs)}`;
   return [{ cause: 'unknown', problem: false, message, remedy: "If a client still fails, read that client's log." }];
 }
 

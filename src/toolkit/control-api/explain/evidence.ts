@@ -5,6 +5,7 @@ import {
   GroupNotes,
   type Login,
   type MemberNote,
+  type OutsideCommit,
   type ShareStart,
 } from '../../../apis/evidence/group-notes.ts';
 import { unlessAborted } from '../../../base/abortable-waits.ts';
@@ -32,6 +33,8 @@ interface BrokerNotes {
   readonly claims: readonly Claim[];
   readonly members: readonly MemberNote[];
   readonly shareStarts: readonly ShareStart[];
+  readonly outsideCommits: readonly OutsideCommit[];
+  readonly deletions: readonly (readonly [group: string, timeMs: number])[];
   readonly logins: readonly Login[];
   readonly newTransactionalIdMs: number;
 }
@@ -45,6 +48,9 @@ export interface Evidence {
   readonly claims: ReadonlyMap<string, readonly (Claim & TopicPartition)[]>;
   readonly claimsByGroup: ReadonlyMap<string, readonly (Claim & TopicPartition)[]>;
   readonly shareStarts: ReadonlyMap<string, readonly ShareStart[]>;
+  readonly outsideCommits: ReadonlyMap<string, readonly OutsideCommit[]>;
+  /** Whether a client has deleted the group at or after this time. */
+  isDeleted(group: string | undefined, timeMs: number): boolean;
   readonly holders: ReadonlyMap<string, readonly Omit<AssignedMember, 'assignment'>[]>;
   readonly members: ReadonlyMap<string, readonly MemberNote[]>;
   /** The key is a member ID. */
@@ -84,13 +90,16 @@ export const readNotes: NodeOperation<null, BrokerNotes> = {
   worksWhileDown: true,
   run(node) {
     const { reads, completeFromMs } = node.lasting(FetchNotes);
-    const { claims, members, shareStarts, logins, transactionalIds } = node.lasting(GroupNotes);
+    const { claims, members, shareStarts, outsideCommits, deletions, logins, transactionalIds } =
+      node.lasting(GroupNotes);
     return {
       completeFromMs,
       reads,
       claims: [...claims.values()],
       members: [...members.values()],
       shareStarts: [...shareStarts.values()],
+      outsideCommits: [...outsideCommits.values()],
+      deletions: [...deletions],
       logins: [...logins.values()],
       newTransactionalIdMs: Math.max(0, ...transactionalIds.values()),
     };
@@ -125,7 +134,11 @@ export async function gatherEvidence(owner: Session): Promise<Evidence> {
   );
 
   const pauses = conditions.flatMap((each) => each?.pauses ?? []);
-  const notes = brokers.flatMap(({ members }) => members).sort((a, b) => a.lastMs - b.lastMs);
+  const deletions = new Map(brokers.flatMap((each) => each.deletions).sort((a, b) => a[1] - b[1]));
+  const isDeleted = (group = '', timeMs: number): boolean => timeMs <= (deletions.get(group) ?? -1);
+  const isCurrent = ({ group, lastMs }: Claim | MemberNote): boolean => !isDeleted(group, lastMs);
+  const notes = brokers.flatMap(({ members }) => members.filter(isCurrent)).sort((a, b) => a.lastMs - b.lastMs);
+  const currentHistory = history.filter(({ group, time }) => !isDeleted(group, time));
 
   return {
     nowMs,
@@ -136,15 +149,20 @@ export async function gatherEvidence(owner: Session): Promise<Evidence> {
       partitionName,
     ),
     claims: groupedBy(claims, partitionName),
-    claimsByGroup: groupedBy(claims, ({ group }) => group),
+    claimsByGroup: groupedBy(claims.filter(isCurrent), ({ group }) => group),
     shareStarts: groupedBy(
       brokers.flatMap(({ shareStarts }) => shareStarts.flatMap(named)),
       partitionName,
     ),
+    outsideCommits: groupedBy(
+      brokers.flatMap(({ outsideCommits }) => outsideCommits.flatMap(named)),
+      partitionName,
+    ),
+    isDeleted,
     holders: groupedBy(held, partitionName),
     members: groupedBy(notes, ({ group }) => group),
     rebalanceSteps: new Map(assigned.map(({ memberId, rebalanceStep }) => [memberId, rebalanceStep])),
-    history: withoutPauseEffects(history, notes, pauses),
+    history: withoutPauseEffects(currentHistory, notes, pauses),
     logins: brokers.flatMap(({ logins }) => logins),
     newTransactionalIdMs: highest(brokers, ({ newTransactionalIdMs }) => newTransactionalIdMs),
     fullDisks: conditions.flatMap((each) => each?.fullDisks ?? []),

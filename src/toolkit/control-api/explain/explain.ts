@@ -5,20 +5,20 @@ import { printable } from '../../../base/printable.ts';
 import { render } from '../../../base/suggestion.ts';
 import { timeSlices } from '../../../base/time-slices.ts';
 import { linesOf, remedyWith } from '../../client/admin/finding-text.ts';
-import { isHealthy } from '../../client/admin/healthy-finding.ts';
 import { listGroups } from '../../client/admin/list-groups.ts';
 import { relevantFindings, reportLinesOf } from '../../client/admin/report-lines.ts';
 import { listTransactions } from '../../client/admin/transactions/list.ts';
 import { TestkitError } from '../../public/errors.ts';
 import type { KafkaEvent } from '../../public/events.ts';
 import type { ExplainOptions, Explanation, FetchPosition, Finding } from '../../public/explain.ts';
+import { type Period, periodOf } from '../report/marks.ts';
 import { inSession, type Session } from '../session.ts';
 import { emptyAutoCreated } from './auto-created.ts';
 import { fullDisk } from './broker-wording.ts';
 import { eventFindings, precedesJoin, unresolvedEvents, visibleEvents } from './event-causes.ts';
-import { unusualEvents, withFacts } from './event-facts.ts';
+import { isOfGroup, unusualEvents } from './event-facts.ts';
 import { ALL_KINDS } from './event-roles.ts';
-import { gatherEvidence } from './evidence.ts';
+import { CALL_TIMEOUT_MS, gatherEvidence } from './evidence.ts';
 import { narrowedTo } from './examined-evidence.ts';
 import { caseOf } from './gather-case.ts';
 import { haveAllLeft } from './general-causes.ts';
@@ -43,6 +43,8 @@ interface Examination extends Pick<Explanation, 'findings' | 'positions'> {
 export interface Selection extends Pick<ExplainOptions, 'relevant'> {
   /** Selects the events that no finding quotes among the latest ones, such as those that the caller has listed itself. */
   readonly omitsEvent?: ((event: KafkaEvent) => boolean) | undefined;
+  /** With `relevant`, this defaults to the time since the latest mark. */
+  readonly period?: Period;
 }
 
 export async function explain(caller: Session, { group, ...selection }: ExplainOptions): Promise<Explanation> {
@@ -57,19 +59,27 @@ export async function explain(caller: Session, { group, ...selection }: ExplainO
 export function explainGroups(
   caller: Session,
   named: readonly string[] | null,
-  { relevant, omitsEvent }: Selection = {},
+  { relevant, omitsEvent, period: given }: Selection = {},
 ): Promise<Explanation> {
   return inSession({ cluster: caller.cluster, caller: 'owner', signal: caller.signal }, async (owner) => {
-    const [inquiry, injected] = await Promise.all([
+    const [inquiry, injected, period] = await Promise.all([
       inquiryOf(caller, owner),
       named === null
         ? injectedErrors(caller.cluster, caller.permissions())
         : initialDelays(caller.cluster, caller.permissions(), named),
+      relevant ? (given ?? periodOf(owner, { kinds: ['reset', 'test'] }, CALL_TIMEOUT_MS)) : undefined,
     ]);
-    const { positions, subjects, findings: ofClients } = await examine({ ...inquiry, isAfterFailure: relevant }, named);
-    const found = [...ofClients, ...(named === null ? leaderlessTopics(inquiry, subjects) : [])];
-    const detailed = await withKnownFacts(inquiry, { findings: found, subjects }, named !== null, omitsEvent);
-    const findings = [...injected, ...detailed];
+    const markMs = period?.kind === 'start' ? undefined : period?.timeMs;
+    const {
+      positions,
+      subjects,
+      findings: ofClients,
+    } = await examine({ ...inquiry, isAfterFailure: relevant, markMs }, named);
+    const inactive = period && named === null ? inactiveGroups(subjects, period) : undefined;
+    const current = ofClients.filter(({ problem, group }) => problem || !inactive?.has(group));
+    const found = [...current, ...(named === null ? leaderlessTopics(inquiry, subjects) : [])];
+    const others = await otherEvents(inquiry, { findings: found, subjects }, named !== null, omitsEvent);
+    const findings = [...injected, ...found, ...others];
     const rank = ({ problem, cause }: Finding): number => (problem ? 0 : cause === 'caught-up' ? 2 : 1);
     const sorted = (relevant ? relevantFindings(findings) : findings)
       .map((each) => ({ ...each, message: printable(each.message), remedy: printable(each.remedy) }))
@@ -86,24 +96,24 @@ export function explainGroups(
   });
 }
 
-/** Adds what the broker knows wherever no cause fits. */
-async function withKnownFacts(
+async function otherEvents(
   inquiry: Inquiry,
   { findings, subjects }: Pick<Examination, 'findings' | 'subjects'>,
   isNamed: boolean,
   omitsEvent: Selection['omitsEvent'],
-): Promise<readonly Finding[]> {
-  const lacksCause = (finding: Finding): boolean => finding.cause === 'unknown' && !isHealthy(finding);
-  if (isNamed && findings.length > 0 && !findings.some(lacksCause)) return findings;
-  const events = (await visibleEvents(inquiry, ALL_KINDS)).filter((event) => !omitsEvent?.(event));
-  if (findings.length === 0) return unusualEvents(events, inquiry.evidence.nowMs, null);
-  const detailed = findings.map((each) => {
-    const subject = lacksCause(each) && subjects.find(({ id }) => id === each.group);
-    return subject ? withFacts(each, subject, events) : each;
-  });
-  if (isNamed) return detailed;
-  const covered = new Set([...findings.map(({ topic }) => topic), ...subjects.flatMap(({ topics }) => topics)]);
-  return [...detailed, ...unusualEvents(events, inquiry.evidence.nowMs, covered)];
+): Promise<Finding[]> {
+  const events = (await visibleEvents(inquiry, ALL_KINDS)).filter(
+    (event) => !omitsEvent?.(event) && (!isNamed || subjects.some((subject) => isOfGroup(subject, event))),
+  );
+  const covered = findings.length === 0 ? null : new Set(findings.map(({ topic }) => topic));
+  const group = isNamed && subjects.length === 1 && { group: subjects[0]!.id };
+  return unusualEvents(events, inquiry.evidence.nowMs, covered).map((finding) => ({ ...finding, ...group }));
+}
+
+/** Such a group belongs to an earlier test. */
+function inactiveGroups(subjects: readonly GroupCase[], { kind, usedGroups }: Period): Set<Finding['group']> {
+  const inactive = subjects.filter(({ id, members }) => members.length === 0 && !usedGroups.has(id));
+  return new Set(kind === 'start' ? [] : inactive.map(({ id }) => id));
 }
 
 /** Returns the evidence from which `groupFindings` explains the group. Tests record it. */

@@ -13,7 +13,7 @@ import type { GroupPartition } from '../../public/groups.ts';
 import { consumerLibrary } from '../advice/libraries.ts';
 import type { Session } from '../session.ts';
 import { topicsWithOnlyAborted } from './aborted-records.ts';
-import { attribute } from './attribution.ts';
+import { attribute, seekTime } from './attribution.ts';
 import { findEmptyTopics } from './empty-topics.ts';
 import { isAbout } from './event-causes.ts';
 import { highest } from './evidence.ts';
@@ -91,9 +91,13 @@ export async function caseOf(inquiry: Inquiry, id: string, events: readonly Kafk
         holder: group?.type === 'share' ? undefined : holder,
         members,
       });
+      // After a seek, the earlier fetches say nothing about where the group has stopped.
+      const seekMs = seekTime(evidence, id, name);
+      const reads = attribution.reads.filter(({ lastMs }) => lastMs >= seekMs);
       return {
         ...each,
         ...attribution,
+        reads,
         name,
         holder,
         mustAssign: group?.mustAssign(each) ?? false,
@@ -104,7 +108,7 @@ export async function caseOf(inquiry: Inquiry, id: string, events: readonly Kafk
         skipsTransaction: lag?.next.get(name)?.skipsTransaction,
         nextTimestampMs: lag?.next.get(name)?.timestampMs,
         electable: electableBrokers(topicsByName.get(each.topic)?.partitions.get(each.partition)),
-        lastRead: attribution.reads.at(-1),
+        lastRead: reads.at(-1),
         progressMs: highest(attribution.claims, ({ progressMs }) => progressMs),
       };
     },
@@ -129,6 +133,7 @@ export async function caseOf(inquiry: Inquiry, id: string, events: readonly Kafk
     title: `Group ${quoted(id)}`,
     nowMs: evidence.nowMs,
     isAfterFailure: inquiry.isAfterFailure,
+    markMs: inquiry.markMs,
     completeFromMs: evidence.completeFromMs,
     group: group && { type: group.type, protocolType: group.protocolType, state: group.state },
     similarGroup: group === null ? closestName(id, otherGroups()) : null,

@@ -11,7 +11,6 @@ import { keepsMembersOut } from './broker-causes.ts';
 import { openUntilMs } from './evidence.ts';
 import { endedLikeJob, isFinishedTool, isOfTool } from './finished-clients.ts';
 import { type GroupCase, noteOf, type PartitionCase } from './group-case.ts';
-import { hasReadItself, healthOf } from './health.ts';
 import { backlogOf, expiredOffsets } from './log-causes.ts';
 import { type Repeat, recordAt, STALLED_MS, suspectedCodec, uncommittedRepeat } from './reading-causes.ts';
 import { untouchedBy } from './topic-scope.ts';
@@ -147,45 +146,37 @@ function isReadWithoutMembers({ group, partitions, nowMs }: GroupCase): boolean 
   );
 }
 
-export type Progress =
-  | 'working'
-  | 'otherwise-working'
-  | 'awaiting-commit'
-  | 'caught-up'
-  | 'caught-up-itself'
-  | 'caught-up-after-repeat'
-  | 'only-markers'
-  | 'no-records'
-  | 'no-topics'
-  | 'unknown'
-  /** Other findings explain some topics, but not the lag of these partitions. */
-  | readonly PartitionCase[];
+/** A group that is `inherited` has committed everything, but not in its latest run. One that is `plain` has no finding. */
+export type Progress = 'plain' | 'caught-up' | 'inherited' | 'only-markers' | 'no-records' | 'no-topics';
 
 /** Healthy consumers produce this evidence, so it is a note. */
 export function* progress(subject: GroupCase, earlier: readonly Finding[]): Iterable<Progress> {
-  const { group, partitions, hasHiddenTopics } = subject;
+  const { group, partitions, hasHiddenTopics, abortedTopics = [] } = subject;
   const hasLag = partitions.some(({ lag }) => lag);
   // Without lag, a note about commits describes the past.
   const explaining = earlier.filter((each) => explainsProgress(each) && (hasLag || each.cause !== 'not-committing'));
   if (explaining.length > 0) {
-    const behind = untouchedBy(explaining, partitions).filter(({ lag }) => lag);
-    if (behind.length === 0 || earlier.some(({ cause }) => cause === 'no-members')) return;
-    const health = healthOf(subject);
-    yield health === 'working' ? 'otherwise-working' : (health ?? behind);
-    return;
-  }
-
-  if (partitions.length === 0) yield !hasHiddenTopics && group?.protocolType === 'consumer' ? 'no-topics' : 'unknown';
-  else yield hasLag ? (healthOf(subject) ?? 'unknown') : withoutLag(subject, earlier);
+    // A finding about one partition names the others of its topic that are far behind.
+    const topics = explaining.map(({ topic }) => ({ topic }));
+    const hasOtherLag = untouchedBy(topics, partitions).some(({ lag }) => lag);
+    if (hasOtherLag && !earlier.some(({ cause }) => cause === 'no-members')) yield 'plain';
+  } else if (partitions.length === 0)
+    yield !hasHiddenTopics && group?.protocolType === 'consumer' ? 'no-topics' : 'plain';
+  else if (hasLag) yield 'plain';
+  else if (abortedTopics.length > 0) yield 'only-markers';
+  else if (partitions.every(({ committedOffset }) => committedOffset === null))
+    yield partitions.some(({ skipsTransaction }) => skipsTransaction) ? 'only-markers' : 'no-records';
+  else yield owesOffsetsToEarlierRun(subject) ? 'inherited' : 'caught-up';
 }
 
-function withoutLag(subject: GroupCase, earlier: readonly Finding[]): Progress {
-  const { partitions, abortedTopics = [] } = subject;
-  if (abortedTopics.length > 0) return 'only-markers';
-  if (partitions.every(({ committedOffset }) => committedOffset === null))
-    return partitions.some(({ skipsTransaction }) => skipsTransaction) ? 'only-markers' : 'no-records';
-  if (earlier.some(({ cause }) => cause === 'not-committing')) return 'caught-up-after-repeat';
-  return hasReadItself(subject) ? 'caught-up-itself' : 'caught-up';
+function owesOffsetsToEarlierRun(subject: GroupCase): boolean {
+  const { group, members, notes, lastRun, partitions, progressMs, markMs = Infinity } = subject;
+  const run = members.length > 0 ? members.flatMap(({ memberId }) => noteOf(subject, memberId) ?? []) : lastRun;
+  const starts = run.length > 0 ? run : partitions.flatMap(({ lastRead }) => lastRead ?? []);
+  const startMs = starts.reduce((earliest, { firstMs }) => Math.min(earliest, firstMs), markMs);
+  // The acknowledgements of a share group are not noted, so only an earlier member shows an earlier run.
+  if (group?.type === 'share') return notes.length === 0 || notes.some(({ lastMs }) => lastMs < startMs);
+  return progressMs < startMs;
 }
 
 /** See `uncommittedRepeat`. One partition is enough to make the point, also after the group has caught up. */

@@ -1,6 +1,6 @@
 /** Words the facts of general-causes.ts. */
-import { groupedBy } from '../../../base/grouped-by.ts';
 import { counted, quoted } from '../../../base/phrases.ts';
+import type { Remedy } from '../../client/admin/finding-text.ts';
 import { listed, membersPhrase } from '../../client/admin/phrases.ts';
 import type { Finding } from '../../public/explain.ts';
 import type { Absence, MissingGroup, Progress } from './general-causes.ts';
@@ -11,16 +11,11 @@ import type { RebalanceRepeat } from './rebalance-repeats.ts';
 import { largestLagFirst } from './topic-scope.ts';
 import { duration, paragraph, place, sentence, settingFor, unreadClause, withSeek } from './wording.ts';
 
-const PARTITIONS_MAX = 3;
 const START =
   'Start a consumer with this group ID and the address of this broker, and check that it subscribes and keeps polling.';
 const RESTART = 'Start a consumer with this group ID again, and let it run until it has read what it needs.';
-
-const HEALTH = {
-  working: 'is working, and has recently committed',
-  'otherwise-working': 'is otherwise working, and has recently committed',
-  'awaiting-commit': 'has fetched its new records, and Kafka Streams commits every 30 s by default',
-};
+const AMBIGUOUS =
+  'If it should be running, read its log. Another reader has the same client ID, so the broker cannot tell where it stopped.';
 
 export function finishedTool({ title }: GroupCase): Finding {
   return {
@@ -39,14 +34,12 @@ export function missingGroup(
     const message = `${title} had no members, so it was deleted when its offsets expired.`;
     return { cause: 'no-members', problem, message, remedy: START };
   }
-  const reason = lookup
-    ? `client ${quoted(lookup.client.clientId)} found its coordinator, but has not joined`
-    : 'no consumer has joined it';
+  const reason = lookup ? `: client ${quoted(lookup.client.clientId)} found its coordinator, but has not joined` : '';
   return {
     cause: 'no-members',
     problem,
     message: sentence(
-      `${title} does not exist: ${reason}`,
+      `${title} does not exist${reason}`,
       !lookup && similarGroup !== null && `a similar group is ${quoted(similarGroup)}`,
     ),
     remedy: `${joinRemedy(lookup)} Some libraries join only once their topic exists.`,
@@ -65,6 +58,7 @@ export function noMembers(
 ): Finding {
   const { title, nowMs } = subject;
   const hasRun = departure !== undefined || subject.partitions.some(({ lastRead }) => lastRead);
+  const isAmbiguous = subject.partitions.some((each) => each.isAmbiguous && each.lag);
   const ending = departure?.kind === 'member-left' ? 'left' : 'was removed';
   return {
     cause: 'no-members',
@@ -85,7 +79,8 @@ export function noMembers(
       gaveUp && 'It left before it was assigned any partition, so let it poll longer.',
       maySkipAgain &&
         `Its consumer did not look up the group's offsets, so it may start at the end and skip these records. ${settingFor(subject, 'earliest')}`,
-      !mayBeJob && !gaveUp && (hasRun ? RESTART : START),
+      isAmbiguous && AMBIGUOUS,
+      !mayBeJob && !gaveUp && !isAmbiguous && (hasRun ? RESTART : START),
     ),
     ...(stop && place(stop, stop.nextOffset)),
   };
@@ -116,13 +111,13 @@ export function rebalanceRepeat({ title, nowMs }: GroupCase, { partition, offset
   };
 }
 
-export function progress(subject: GroupCase, state: Progress): Finding {
-  if (state === 'unknown') return unknown(subject);
-  if (typeof state !== 'string') return unknown({ ...subject, title: `${subject.title} otherwise`, partitions: state });
-
+export function progress(subject: GroupCase, state: Progress): Finding | [] {
   const { title, members, partitions, topics, unread = [], abortedTopics = [] } = subject;
-  if (state === 'working' || state === 'otherwise-working' || state === 'awaiting-commit')
-    return { cause: 'unknown', problem: false, message: `${title} ${HEALTH[state]}.`, remedy: '' };
+  const details = [
+    unread.length > 0 && `it reads only some partitions, and ${unreadClause(unread)}`,
+    possibleSkipClause(subject),
+  ];
+  if (state === 'plain' || state === 'caught-up') return calmSentence(subject, state, details);
   if (state === 'no-topics') {
     return {
       cause: 'empty-topic',
@@ -133,58 +128,61 @@ export function progress(subject: GroupCase, state: Progress): Finding {
     };
   }
 
-  const details = [
-    isShared(subject)
-      ? `its ${membersPhrase(members)} share the records`
-      : members.length !== 1 && readersClause(subject),
-    unread.length > 0 && `it reads only some partitions, and ${unreadClause(unread)}`,
-    possibleSkipClause(subject),
-  ];
+  const caughtUp = (head: string, remedy: Remedy): Finding => {
+    const message = sentence(`${title} ${head}`, members.length !== 1 && `it ${readersClause(subject)}`, ...details);
+    return { cause: 'caught-up', problem: false, message, ...remedy };
+  };
   const names = listed(topics, quoted);
-
   if (state === 'no-records') {
-    return {
-      cause: 'caught-up',
-      problem: false,
-      message: sentence(`${title} has nothing to read in ${names}, where no records are left`, ...details),
+    return caughtUp(`has nothing to read in ${names}, where no records are left`, {
       remedy:
         "Produce new records. If the earlier ones should still be there, check the topic's retention and cleanup policy.",
-    };
+    });
   }
-
   if (state === 'only-markers') {
     const skipped = partitions.flatMap(({ topic, skipsTransaction }) => (skipsTransaction ? topic : []));
-    const transactional = new Set([...abortedTopics, ...skipped]);
-    return {
-      cause: 'caught-up',
-      problem: false,
-      message: sentence(
-        `${title} has nothing to read in ${listed([...transactional], quoted)}, where only aborted records or transaction markers are left`,
-        ...details,
-      ),
-      remedy: 'Check that the producer commits its transactions.',
-    };
+    const transactional = listed([...new Set([...abortedTopics, ...skipped])], quoted);
+    return caughtUp(
+      `has nothing to read in ${transactional}, where only aborted records or transaction markers are left`,
+      { remedy: 'Check that the producer commits its transactions.' },
+    );
   }
-
-  if (state === 'caught-up-itself') {
-    const message = sentence(`${title} has caught up, and has committed everything in ${names}`, ...details);
-    return { cause: 'caught-up', problem: false, message, remedy: '' };
-  }
-
   const when = subject.progressMs > 0 ? ` (last ${sinceCommit(subject)} ago)` : '';
-  if (state === 'caught-up-after-repeat') {
-    const message = sentence(`${title} has now committed everything in ${names}${when}`, ...details);
-    return { cause: 'caught-up', problem: false, message, remedy: 'It will continue with the next new record.' };
-  }
-  return {
-    cause: 'caught-up',
-    problem: false,
-    message: sentence(
-      `${title} has committed everything in ${names}${when}, so a setting to read from the beginning has no effect`,
-      ...details,
-    ),
-    ...withSeek(subject, 'To read the records again, use a new group ID.', 'Or', ['--to', 'earliest']),
-  };
+  return caughtUp(
+    `has committed everything in ${names}${when}, so a setting to read from the beginning has no effect`,
+    withSeek(subject, 'To read the records again, use a new group ID.', 'Or', ['--to', 'earliest']),
+  );
+}
+
+/** States the facts of a group without a finding. The report of a failure has them already, unless there are details. */
+function calmSentence(subject: GroupCase, state: Progress, known: readonly (string | false)[]): Finding | [] {
+  const { title, partitions, topics, progressMs, hasHiddenTopics } = subject;
+  const behind = largestLagFirst(partitions.filter(({ lag }) => lag));
+  const batching = behind.find(({ lastRead }) => lastRead?.isWaiting && lastRead.minBytes > 1)?.lastRead;
+  const details = [
+    ...known,
+    batching && `its fetches wait up to ${batching.waitMs} ms for ${batching.minBytes} bytes (fetch.min.bytes)`,
+    behind.some(({ isAmbiguous }) => isAmbiguous) &&
+      'its fetches cannot be told from those of another reader with the same client ID',
+    hasHiddenTopics && 'it has topics that you may not describe',
+  ];
+  if (subject.isAfterFailure && !details.some(Boolean)) return [];
+
+  const total = behind.reduce((sum, { lag }) => sum + lag!, 0);
+  const places =
+    behind.length > 0
+      ? listed(behind, ({ name, lag }) => (behind.length > 1 ? `${name} (${lag})` : name))
+      : listed(topics, quoted);
+  const message = sentence(
+    `${title} ${readersClause(subject)}${partitions.length > 0 ? `, and has a lag of ${total} in ${places}` : ''}`,
+    progressMs > 0 && `it last committed ${sinceCommit(subject)} ago`,
+    ...details,
+  );
+  const remedy =
+    hasHiddenTopics && state === 'plain'
+      ? 'If the consumer logs in as you do, it lacks the Read permission on those topics. Otherwise, ask as a user who may describe them.'
+      : '';
+  return { cause: state === 'plain' ? 'unknown' : 'caught-up', problem: false, message, remedy };
 }
 
 function possibleSkipClause({ partitions }: GroupCase): string | false {
@@ -194,48 +192,9 @@ function possibleSkipClause({ partitions }: GroupCase): string | false {
   return mayHaveSkipped && 'either it or another reader with the same client ID may have started at the end';
 }
 
-/** Whether several members all have a part of one topic's records. */
-function isShared({ group, members, partitions }: GroupCase): boolean {
-  if (members.length < 2) return false;
-  if (group?.type === 'share') return new Set(partitions.map(({ topic }) => topic)).size === 1;
-  const held = partitions.filter(({ holder, endOffset }) => holder && endOffset);
-  return [...groupedBy(held, ({ topic }) => topic).values()].some(
-    (ofTopic) => new Set(ofTopic.map(({ memberId }) => memberId)).size === members.length,
-  );
-}
-
-function unknown(subject: GroupCase): Finding {
-  const { title, partitions, progressMs, hasHiddenTopics } = subject;
-  const behind = partitions.filter(({ lag }) => lag);
-  const unlistedCount = behind.length - PARTITIONS_MAX;
-  const isAmbiguous = behind.some((each) => each.isAmbiguous);
-  const batching = behind.find(({ lastRead }) => lastRead?.isWaiting && lastRead.minBytes > 1)?.lastRead;
-  let remedy = "It may simply be working. Ask again in a few seconds, and read the consumer's log.";
-  if (isAmbiguous) remedy = 'Give each consumer its own client ID, and ask again.';
-  else if (hasHiddenTopics)
-    remedy =
-      'If the consumer logs in as you do, it lacks the Read permission on those topics. Otherwise, ask as a user who may describe them.';
-  const message = sentence(
-    `${title} shows no known cause: ${readersClause(subject)}`,
-    partitions.length === 0 && !hasHiddenTopics && 'it names no topics',
-    ...largestLagFirst(behind).slice(0, PARTITIONS_MAX).map(lagClause),
-    unlistedCount > 0 && `${counted(unlistedCount, 'more partition')} ${unlistedCount === 1 ? 'has' : 'have'} lag`,
-    progressMs > 0 && `it last committed ${sinceCommit(subject)} ago`,
-    batching && `its fetches wait up to ${batching.waitMs} ms for ${batching.minBytes} bytes (fetch.min.bytes)`,
-    isAmbiguous && 'its fetches cannot be told from those of another reader with the same client ID',
-    hasHiddenTopics && 'it has topics that you may not describe',
-  );
-  return { cause: 'unknown', problem: false, message, remedy };
-}
-
-function lagClause({ name, lag, lastRead }: PartitionCase): string {
-  const clause = `${name} has a lag of ${lag}`;
-  return lastRead ? `${clause} and was last fetched at offset ${lastRead.offset}` : clause;
-}
-
 function readersClause({ group, members, partitions }: GroupCase): string {
   const isManual = members.length === 0 && !group?.protocolType && partitions.some(({ reads }) => reads.length > 0);
-  return isManual ? 'its consumers assign their own partitions' : `it has ${membersPhrase(members)}`;
+  return isManual ? 'has consumers that assign their own partitions' : `has ${membersPhrase(members)}`;
 }
 
 function sinceCommit({ nowMs, progressMs }: GroupCase): string {

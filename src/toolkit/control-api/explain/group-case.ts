@@ -16,12 +16,11 @@ import type { Attribution } from './attribution.ts';
 import type { Evidence, FullDisk } from './evidence.ts';
 
 /** What the gathering needs. No cause sees it. */
-export interface Inquiry {
+export interface Inquiry extends Pick<GroupCase, 'isAfterFailure' | 'markMs'> {
   readonly caller: Session;
   /** The requests are sent as the owner, so that asking causes no denials. */
   readonly owner: Session;
   readonly evidence: Evidence;
-  readonly isAfterFailure?: boolean | undefined;
   mayDescribe(type: 'TOPIC' | 'GROUP' | 'TRANSACTIONAL_ID', name: string): boolean;
   transactions(): Promise<readonly OpenTransaction[]>;
 }
@@ -108,8 +107,10 @@ export interface GroupCase {
   /** The subject of a sentence. */
   readonly title: string;
   readonly nowMs: number;
-  /** A test or a wait has just failed, so the group's recent progress proves nothing. */
+  /** A test or a wait has just failed, and its report has the group's members and lag. */
   readonly isAfterFailure?: boolean | undefined;
+  /** When that test began. */
+  readonly markMs?: number | undefined;
   /** Only from this time on does the lack of a read mean that nobody fetched. */
   readonly completeFromMs: number;
   readonly group: Pick<GroupSummary, 'type' | 'protocolType' | 'state'> | null;
@@ -154,6 +155,16 @@ export interface GroupCase {
   /** When topics with the names of its topics were deleted. */
   readonly deletions?: readonly Pick<KafkaEvent, 'topic' | 'time'>[];
   readonly pauses?: readonly Pause[] | undefined;
+}
+
+export function isStreams({
+  group,
+  notes,
+}: {
+  group: Pick<GroupSummary, 'type'> | null;
+  notes: readonly MemberNote[];
+}): boolean {
+  return group?.type === 'streams' || notes.at(-1)?.assignor === 'stream';
 }
 
 const NOTES_BY_MEMBER = new WeakMap<readonly MemberNote[], ReadonlyMap<unknown, MemberNote>>();

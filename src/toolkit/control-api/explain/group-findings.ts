@@ -38,7 +38,11 @@ const CAUSES: readonly (Row | MergedRow)[] = [
   perPartition(row(log.withheld, logText.withheld)),
 
   // Specific causes follow.
-  ({ events }) => eventFindings(events.filter(({ kind }) => kind !== 'fault-hit')),
+  ({ events }) =>
+    eventFindings(
+      events.filter(({ kind }) => kind !== 'fault-hit'),
+      true,
+    ),
   unlessDisturbed(row(member.missedRejoin, memberText.missedRejoin)),
   unlessDisturbed(row(member.slowHandler, memberText.slowHandler)),
   unlessDisturbed(row(member.expiredLocks, memberText.expiredLock)),
@@ -72,7 +76,8 @@ const CAUSES: readonly (Row | MergedRow)[] = [
   row(general.noMembers, generalText.noMembers),
   row(general.repeatedRecords, generalText.repeatedRecords),
   perPartition(row(rebalanceRepeats, generalText.rebalanceRepeat)),
-  row(general.progress, generalText.progress),
+  (subject, earlier) =>
+    [...general.progress(subject, earlier)].flatMap((state) => generalText.progress(subject, state)),
 ];
 
 export function groupFindings(subject: GroupCase): Finding[] {

@@ -13,9 +13,9 @@ import { deletionMs, similarTopic } from './empty-topics.ts';
 import type { Evidence } from './evidence.ts';
 import type { Inquiry } from './group-case.ts';
 import { isMisspelling } from './log-causes.ts';
-import { deletedTopic, missingOffset } from './log-wording.ts';
+import { emptyTopic, missingOffset } from './log-wording.ts';
 import { hasRecovered, missingOffsetOf } from './missing-positions.ts';
-import { ASSIGN_REMEDY, clientAt, renameRemedy, settingFor, unreadClause } from './wording.ts';
+import { ASSIGN_REMEDY, clientAt, settingFor, unreadClause } from './wording.ts';
 
 const READERS_MAX = 10;
 /** Frameworks read these topics without a group, and they are often empty. */
@@ -78,18 +78,9 @@ export async function grouplessFindings(inquiry: Inquiry): Promise<Finding[]> {
       const isWaiting = reads.some(({ fate }) => fate.closedBy === null);
       if (!isMisspelled && (!isWaiting || FRAMEWORK_TOPIC.test(topic))) continue;
 
-      const deletedMs = deletionMs(inquiry, topic);
-      if (deletedMs !== undefined) {
-        findings.push(deletedTopic({ title, nowMs: evidence.nowMs }, { topic, deletedMs, isRecreated: true }));
-      } else if (isMisspelled) {
-        const message = `${title} reads ${quoted(topic)}, which has never had a record, while ${quoted(similar)} has records.`;
-        findings.push({ cause: 'empty-topic', problem: false, message, remedy: renameRemedy(similar), topic });
-      } else {
-        const message = `${title} reads ${quoted(topic)}, which has never had a record.`;
-        const remedy =
-          'Check that a producer writes to this topic on this broker, and waits for its sends before it exits.';
-        findings.push({ cause: 'empty-topic', problem: false, message, remedy, topic });
-      }
+      const facts = { topic, partitionCount: located.length, deletedMs: deletionMs(inquiry, topic), unread: [] };
+      const state = { problem: false, wasReset: false, readsOnlySome: false };
+      findings.push(emptyTopic({ title }, { ...facts, ...state, similar }));
     }
   }
 

@@ -43,10 +43,12 @@ export function* emptyTopics(subject: GroupCase): Iterable<Emptiness> {
   const withholding = new Set(withheld(subject).map(({ topic }) => topic));
   const hasNothing = usedTopics(subject).size === 0 && withholding.size === 0 && !subject.hasHiddenTopics;
   for (const each of subject.emptyTopics) {
-    const { topic, partitionCount, similar } = each;
+    const { topic, partitionCount, similar, deletedMs } = each;
     if (withholding.has(topic)) continue;
     const unread = subject.unread?.filter((partition) => partition.topic === topic) ?? [];
-    const isWrong = unread.length === 0 && similar !== null && isMisspelling(topic, similar);
+    // A topic that was deleted had existed under this name.
+    const isGone = partitionCount === null && deletedMs !== undefined;
+    const isWrong = !isGone && unread.length === 0 && similar !== null && isMisspelling(topic, similar);
     if (!hasNothing && !isWrong && partitionCount !== null && unread.length === 0) continue;
     const own = subject.partitions.filter((partition) => partition.topic === topic);
     yield {
@@ -91,8 +93,6 @@ interface Skip {
   readonly offset: number;
   readonly count: number;
   readonly hadOffset: boolean;
-  /** An earlier run read records and committed nothing, so every start is at the end. */
-  readonly neverCommits: boolean;
 }
 
 /** Returns the offset up to which a connection may have received records. A fetch can complete after its client has gone. */
@@ -121,16 +121,14 @@ function skipOf({ reads, claims, startOffset, committedOffset }: PartitionCase):
     const wasBehind = hadOffset && reads.some(({ outOfRangeOffset: from }) => from >= 0 && from < startOffset);
     const readOffset = highest(below, (read) => (wasBehind ? read.offset : reachOf(read)));
     const count = Math.max(0, offset - Math.max(startOffset, readOffset));
-    const hasCommitted = committedOffset !== null || claims.some((claim) => claim.committedOffset >= 0);
-    const neverCommits = !hasCommitted && below.some(({ fate }) => fate.closedBy === 'client');
-    if (count > 0 || neverCommits) return { offset, count, hadOffset, neverCommits };
+    if (count > 0) return { offset, count, hadOffset };
   }
   return null;
 }
 
 function shareSkipOf({ startOffset, committedOffset, shareStartOffset: offset }: PartitionCase): Skip | null {
   if (offset <= startOffset || (committedOffset ?? 0) < offset) return null;
-  return { offset, count: offset - startOffset, hadOffset: false, neverCommits: false };
+  return { offset, count: offset - startOffset, hadOffset: false };
 }
 
 /** Returns the lag without the records that the group skipped at its start. */

@@ -15,7 +15,6 @@ import {
   partitionFlags,
   place,
   renameRemedy,
-  sentence,
   settingFor,
   unreadClause,
   withSeek,
@@ -71,28 +70,8 @@ export function withheld(
   };
 }
 
-export function deletedTopic(
-  { title, nowMs }: Pick<GroupCase, 'title' | 'nowMs'>,
-  { topic, deletedMs, isRecreated }: { topic: string; deletedMs: number; isRecreated: boolean },
-): Finding {
-  return {
-    cause: 'empty-topic',
-    problem: false,
-    message: paragraph(
-      `${title} reads ${quoted(topic)}, which a client deleted ${duration(Math.max(0, nowMs - deletedMs))} ago.`,
-      isRecreated && 'It was created again, and has had no record since.',
-    ),
-    remedy: 'If the consumer still needs records, delete the topic later, or produce them again.',
-    topic,
-    topicDeleted: true,
-  };
-}
-
-export function emptyTopic({ title, nowMs }: GroupCase, facts: Emptiness): Finding {
+export function emptyTopic({ title }: Pick<GroupCase, 'title'>, facts: Emptiness): Finding {
   const { topic, similar, problem, unread, deletedMs, partitionCount } = facts;
-  if (deletedMs !== undefined && unread.length === 0 && similar === null)
-    return deletedTopic({ title, nowMs }, { topic, deletedMs, isRecreated: partitionCount !== null });
-
   const message = `${title} reads ${quoted(topic)}, which ${emptyState(facts)}`;
   const finding = { cause: 'empty-topic', problem, topic } as const;
   if (unread.length > 0)
@@ -101,7 +80,7 @@ export function emptyTopic({ title, nowMs }: GroupCase, facts: Emptiness): Findi
     return { ...finding, message: `${message}, while ${quoted(similar)} has records.`, remedy: renameRemedy(similar) };
   const remedy =
     "Check the topic's name, and that the producer uses this broker and waits for its sends before it exits.";
-  return { ...finding, message: `${message}.`, remedy };
+  return { ...finding, message: `${message}.`, remedy: partitionCount === null && deletedMs ? '' : remedy };
 }
 
 export function missingPartitions(
@@ -133,7 +112,7 @@ export function missingOffset({ title }: Pick<GroupCase, 'title'>, facts: Missin
 }
 
 function emptyState({ partitionCount, wasReset, readsOnlySome, deletedMs }: Emptiness): string {
-  if (partitionCount === null) return 'does not exist';
+  if (partitionCount === null) return deletedMs === undefined ? 'does not exist' : 'was deleted';
   let state = wasReset ? 'has had no record since the reset' : 'has never had a record';
   if (deletedMs !== undefined) state = 'was deleted and created again, and has had no record since';
   return readsOnlySome ? `${state} in the partitions that it reads` : state;
@@ -143,14 +122,18 @@ export function lateStart(subject: GroupCase, skips: LateStart): Finding {
   const first = skips[0]!;
   const { topic } = first;
   const count = skips.reduce((sum, each) => sum + each.count, 0);
-  const neverCommits = skips.some((each) => each.neverCommits);
-  const reason = first.hadOffset ? ' because its offset was out of range' : '';
-  const result = count > 0 ? `, so it skipped ${counted(count, 'earlier record')}` : '';
   const setting =
     subject.group?.type === 'share'
       ? 'Set the group config share.auto.offset.reset=earliest.'
       : settingFor(subject, 'earliest');
   const ofTopic = subject.partitions.filter((each) => each.topic === topic);
+  const hadOtherOffsets = ofTopic.some(
+    ({ name, claims }) =>
+      claims.some(({ foundOffset }) => foundOffset >= 0) && !skips.some((each) => each.name === name),
+  );
+  const where = hadOtherOffsets ? listed(skips, partitionName) : quoted(topic);
+  let reason = hadOtherOffsets ? ' because it had no committed offset there' : '';
+  if (first.hadOffset) reason = ' because its offset was out of range';
   // The command can name only one partition, or all of them.
   const isNarrowed = skips.length === 1 && ofTopic.length > 1;
   const scope = isNarrowed ? partitionFlags(first) : flagWith('--topic', topic);
@@ -158,18 +141,11 @@ export function lateStart(subject: GroupCase, skips: LateStart): Finding {
     const firstReadOffset = skips.find((each) => each.partition === partition)?.offset ?? 0;
     return (committedOffset ?? 0) > firstReadOffset;
   });
-  const advice = paragraph(
-    neverCommits && settingFor(subject, 'commit'),
-    setting,
-    hasProcessed && 'Going back repeats the records that it has already processed.',
-  );
+  const advice = paragraph(setting, hasProcessed && 'Going back repeats the records that it has already processed.');
   return {
     cause: 'started-at-latest',
     problem: false,
-    message: sentence(
-      `${subject.title} started at the end of ${quoted(topic)}${reason}${result}`,
-      neverCommits && 'its earlier run committed nothing, so it misses whatever is written between runs',
-    ),
+    message: `${subject.title} started at the end of ${where}${reason}, so it skipped ${counted(count, 'earlier record')}.`,
     // The next run of a console consumer has another group.
     ...(isFinishedTool(subject) && hasToolGroupId(subject) && subject.group?.type !== 'share'
       ? { remedy: advice }

@@ -16,7 +16,7 @@ export const explainOperations = {
         group: optional(name('The group ID.'), 'Defaults to every group that the caller may describe.'),
         relevant: optional(
           flag(),
-          'Whether to select the findings for the report of a failed test. No group counts as working. Of more than three findings, those about groups that have committed everything are left out. The text also shortens the notes.',
+          'Whether to select the findings for the report of a failed test. This leaves out the groups that show nothing unusual, and the notes of those that were inactive since the latest mark or reset. The text also shortens the notes.',
         ),
       }),
     run: (session, input) => explain(session, input),

@@ -82,7 +82,7 @@ export async function producerFailures(inquiry: Inquiry): Promise<ProducerFailur
     const general = findingOf(event);
     const finding = {
       ...general,
-      ...remedyFor(event, deletedMs !== undefined),
+      ...remedyFor(event),
       problem: !hasRecovered && ageMs < ONGOING_MS && isCertain(all),
       message: paragraph(
         general.message,
@@ -148,13 +148,11 @@ function isCertain(repeats: readonly KafkaEvent[]): boolean {
   return kind !== 'transaction-aborted' && kind !== 'schema-rejected' && !RECOVERABLE_ERRORS.includes(error);
 }
 
-function remedyFor(event: KafkaEvent, wasDeleted: boolean): Remedy | null {
+function remedyFor(event: KafkaEvent): Remedy | null {
   const { kind, topic = '', error, setting = '' } = event;
   if (kind === 'access-denied') return null;
-  if (setting === 'auto.create.topics.enable') {
-    const purpose = wasDeleted ? 'To create it again, run' : 'If the name is right, run';
-    return remedyWith('', purpose, ['topics', 'create', ...operand(topic, [])]);
-  }
+  if (setting === 'auto.create.topics.enable')
+    return remedyWith('', 'If the name is right, run', ['topics', 'create', ...operand(topic, [])]);
   if (isFailedLookup(event))
     return { remedy: 'Use a name of up to 249 ASCII letters, digits, dots, underscores and hyphens.' };
   if (error === 'INVALID_PRODUCER_ID_MAPPING') return { remedy: 'Close the producer, and create a new one.' };

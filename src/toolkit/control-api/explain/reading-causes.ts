@@ -15,11 +15,11 @@ import { CLOSE_MS, isFinishedTool } from './finished-clients.ts';
 import {
   type BlockingTransaction,
   type GroupCase,
+  isStreams,
   noteOf,
   type PartitionCase,
   type StandingRecord,
 } from './group-case.ts';
-import { healthOf } from './health.ts';
 import { backlogOf } from './log-causes.ts';
 import {
   advancesElsewhere,
@@ -35,6 +35,7 @@ import {
 export const STALLED_MS = 10_000;
 /** Most libraries commit every five seconds, and Kafka Streams every thirty. */
 const COMMIT_INTERVAL_MS = 6000;
+const STREAMS_COMMIT_INTERVAL_MS = 31_000;
 const DISTURBED_MS = 60_000;
 
 /** An injected fault, a quota, a full disk or a pause makes a correct client repeat, stall or overrun. */
@@ -285,12 +286,12 @@ export function notCommitting(subject: GroupCase, partition: PartitionCase): Mis
   if (claims.some((claim) => claim.committedOffset >= read.offset && claim.lastMs >= read.deliveredMs)) return null;
   // A group has nothing to commit while its topic is idle, and a shorter gap than that may take one interval.
   const sinceMs = Math.max(progressMs, read.firstReturnMs, read.resumedOffset <= nextOffset ? read.resumedMs : 0);
-  const graceMs = (sinceMs === progressMs ? 2 : 1) * COMMIT_INTERVAL_MS;
+  const graceMs =
+    (sinceMs === progressMs ? 2 : 1) * (isStreams(subject) ? STREAMS_COMMIT_INTERVAL_MS : COMMIT_INTERVAL_MS);
   if (read.fate.closedBy === null && nowMs - sinceMs < graceMs) return null;
   const refused = claims.find(
     ({ error, lastMs }) => error !== 'NONE' && error !== 'UNSTABLE_OFFSET_COMMIT' && lastMs > progressMs,
   );
-  if (refused === undefined && read.fate.closedBy === null && healthOf(subject) !== null) return null;
 
   const hasCommitted = progressMs >= read.firstMs;
   const endMs = endOfRunMs(subject, read);

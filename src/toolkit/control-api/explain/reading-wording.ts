@@ -212,7 +212,7 @@ export function notCommitting(subject: GroupCase, partition: PartitionCase, fact
     };
   }
 
-  const committed = committedOffset === null ? 'nothing' : `only offset ${committedOffset}`;
+  const committed = committedOffset === null ? 'nothing there' : `only offset ${committedOffset}`;
   const refusal = error === null ? '' : `, and its commits fail with ${error}`;
   const withoutCommits = paragraph(
     committedOffset === fetchedOffset - 1 && PLUS_ONE,

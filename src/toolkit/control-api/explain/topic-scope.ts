@@ -1,13 +1,20 @@
-/** Keeps a finding about one topic from hiding a fact about another. */
+/** Keeps a finding about one topic or partition from hiding a fact about another. */
 
 import { eachKeyFirst } from '../../../base/grouped-by.ts';
-import type { Finding } from '../../public/explain.ts';
 import type { PartitionCase } from './group-case.ts';
 
-/** Returns the partitions whose topics none of the findings is about. A finding without a topic is about them all. */
-export function untouchedBy(findings: readonly Finding[], partitions: readonly PartitionCase[]): PartitionCase[] {
-  const topics = new Set(findings.map(({ topic }) => topic));
-  return topics.has(undefined) ? [] : partitions.filter(({ topic }) => !topics.has(topic));
+interface Place {
+  readonly topic?: string | undefined;
+  readonly partition?: number;
+}
+
+/** Returns the partitions that none of the findings is about. A finding without a topic is about them all. */
+export function untouchedBy(findings: readonly Place[], partitions: readonly PartitionCase[]): PartitionCase[] {
+  if (findings.some(({ topic }) => topic === undefined)) return [];
+  const places = new Set(findings.map(({ topic, partition }) => `${topic} ${partition}`));
+  return partitions.filter(
+    ({ topic, partition }) => !places.has(`${topic} undefined`) && !places.has(`${topic} ${partition}`),
+  );
 }
 
 /** Moves each topic's first item to the front, so that a limit drops repeats before it drops a topic. */

@@ -78,6 +78,8 @@ export const OUTPUTS = {
   verifyDelivery: { $ref: '#/components/schemas/DeliveryReport' },
   advice: { type: 'array', items: { $ref: '#/components/schemas/Advice' } },
   explain: { $ref: '#/components/schemas/Explanation' },
+  mark: { $ref: '#/components/schemas/ReportMark' },
+  report: { $ref: '#/components/schemas/Report' },
   overview: { $ref: '#/components/schemas/Overview' },
   advance: null,
   kdc: { $ref: '#/components/schemas/KdcStatus' },
@@ -1534,10 +1536,6 @@ export const TYPES = {
       topic: { type: 'string' },
       partition: { type: 'integer' },
       offset: { type: 'integer' },
-      topicDeleted: {
-        type: 'boolean',
-        description: 'It is true if `topic` has no records because a client deleted it, and absent otherwise.',
-      },
     },
     required: ['cause', 'problem', 'message', 'remedy'],
   },
@@ -1584,6 +1582,18 @@ export const TYPES = {
       },
     },
     required: ['findings', 'positions', 'text'],
+  },
+  ReportMark: {
+    type: 'object',
+    description: 'The start of a test, as the brokers have noted it.',
+    properties: { cursor: { type: 'string', description: 'Pass it as `after` to `report` or to `events`.' } },
+    required: ['cursor'],
+  },
+  Report: {
+    type: 'object',
+    description: 'What has happened since a test began.',
+    properties: { text: { type: 'string', description: 'It is meant for people, and its wording may change.' } },
+    required: ['text'],
   },
   FlowTopic: {
     type: 'object',
@@ -1679,6 +1689,16 @@ export const TYPES = {
         items: { $ref: '#/components/schemas/FlowRead' },
         description:
           'The topics that it subscribes to or has committed an offset for, including those that do not exist.',
+      },
+      streams: {
+        type: 'boolean',
+        description:
+          'It is true for a Kafka Streams application, which commits less often than other consumers, and absent otherwise.',
+      },
+      seekTime: {
+        type: 'integer',
+        description:
+          'When its offsets were last changed by a seek, in milliseconds since the epoch. It is absent if no seek is known.',
       },
       examined: {
         type: 'boolean',

@@ -22,6 +22,7 @@ import { explainNodeOperations } from '../explain/operations.ts';
 import { faultNodeOperations } from '../faults/operations.ts';
 import { loginNodeOperations } from '../logins/operations.ts';
 import { registryNodeOperations } from '../registry/leader-service.ts';
+import { reportNodeOperations } from '../report/operations.ts';
 import { resetNodeOperations } from '../reset/operations.ts';
 import { timeNodeOperations } from '../time/operations.ts';
 import type { NodeOperations, TestkitNode } from './cluster-links.ts';
@@ -38,6 +39,7 @@ function* nodeOperations(): Generator<NodeOperations[number]> {
   yield* loginNodeOperations;
   yield* resetNodeOperations;
   yield* eventNodeOperations;
+  yield* reportNodeOperations;
   yield* connectedClientNodeOperations;
   yield* registryNodeOperations;
   yield addBoundaries;

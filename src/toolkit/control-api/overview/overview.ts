@@ -6,12 +6,15 @@ import { timeSlices } from '../../../base/time-slices.ts';
 import { isInternalTopic } from '../../../base/topic-name.ts';
 import { CLUSTER_RESOURCE_NAME } from '../../../security/authorization/acl-types.ts';
 import { type DescribedGroup, topicsOf, totalLag } from '../../client/admin/group-overviews.ts';
+import { partitionName } from '../../client/admin/phrases.ts';
 import { foldedGroupsOf } from '../../client/admin/report-lines.ts';
 import type { Finding, FindingCause } from '../../public/explain.ts';
 import type { FlowGroup, FlowRead, FlowTopic, Overview } from '../../public/overview.ts';
+import { seekTime } from '../explain/attribution.ts';
+import { highest } from '../explain/evidence.ts';
 import { examine, inquiryOf, mostRecentFirst } from '../explain/explain.ts';
 import { haveAllLeft } from '../explain/general-causes.ts';
-import type { GroupCase, Inquiry } from '../explain/group-case.ts';
+import { type GroupCase, type Inquiry, isStreams } from '../explain/group-case.ts';
 import { inSession, type Session } from '../session.ts';
 import { flowClients } from './flow-clients.ts';
 import { type Survey, survey, TOPICS_MAX } from './survey.ts';
@@ -154,7 +157,7 @@ async function emptiedByReset({ client }: Session, { logs }: Survey): Promise<Se
   return emptied;
 }
 
-function groupOf({ mayDescribe }: Inquiry, group: DescribedGroup, { logs }: Survey): Group {
+function groupOf({ mayDescribe, evidence }: Inquiry, group: DescribedGroup, { logs }: Survey): Group {
   const topics = topicsOf(group)
     .filter((topic) => mayDescribe('TOPIC', topic))
     .sort()
@@ -162,11 +165,17 @@ function groupOf({ mayDescribe }: Inquiry, group: DescribedGroup, { logs }: Surv
       const offsets = [...(group.offsets?.get(topic)?.values() ?? [])].flatMap(({ offset }) => offset ?? []);
       return { topic, lag: totalLag(group, logs, [topic]), committed: offsets.length === 0 ? null : sum(offsets) };
     });
+  const { id, type, state } = group.summary;
+  const seekMs = highest(topics, ({ topic }) =>
+    highest(logs.get(topic) ?? [], (log) => seekTime(evidence, id, partitionName(log))),
+  );
   return {
-    id: group.summary.id,
-    state: group.summary.state,
+    id,
+    state,
     memberCount: group.membership?.members.length ?? null,
     topics,
+    ...(isStreams({ group: { type }, notes: evidence.members.get(id) ?? [] }) && { streams: true }),
+    ...(seekMs > 0 && { seekTime: seekMs }),
   };
 }
 

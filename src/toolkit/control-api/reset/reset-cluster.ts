@@ -19,6 +19,7 @@ import { resetKdc } from '../kdc/cluster-kdc.ts';
 import { callReachable, type NodeOperation, type TestkitNode } from '../link/cluster-links.ts';
 import { resetLogins } from '../logins/cluster-logins.ts';
 import { assertRegistryOn } from '../registry/call-registry.ts';
+import { markNode, newMarkId } from '../report/marks.ts';
 import { inSession, type Session } from '../session.ts';
 import { hasUsedChaos } from './chaos-use.ts';
 import { assertResetEnabled, ClientHold } from './client-hold.ts';
@@ -91,6 +92,7 @@ export async function resetCluster(session: Session, input: Input<'reset'>): Pro
       const participants = (await cluster.callAll(listParticipants, null)).flat();
       const members = participants.flatMap(({ participant }) => ('groupId' in participant ? participant : []));
       const emptiedGroups = new Set((await callReachable(links, clearEvidence, members)).flat());
+      await callReachable(links, markNode, { id: newMarkId(own), kind: 'reset' });
       for (const { groupId } of members) emptiedGroups.delete(groupId);
       report(cluster.home, session, id, [...emptiedGroups].sort());
     }),

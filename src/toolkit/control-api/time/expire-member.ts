@@ -19,9 +19,9 @@ type Member = Input<'expireMember'> & { readonly cause?: ExpiryCause };
 
 export const expireInGroup: NodeOperation<Member, MemberExpiry | ErrorName> = {
   name: 'time.expireMember',
-  async run(node, { group, memberId, cause }) {
+  async run(node, { group, memberId, cause = 'administrator' }) {
     const result = await node.groups.expireMember(group, memberId, cause);
-    // Tests written for releases whose reset kept dead members expire them after the reset.
+    // A test cannot know whether a reset or a fast rejoin has removed its dead member first.
     const wasRemoved =
       wasRemovedByReset(node, group, memberId) || node.lasting(Removals).members.has(memberKey(group, memberId));
     return typeof result !== 'string' && wasRemoved ? { kind: 'expired' } : result;

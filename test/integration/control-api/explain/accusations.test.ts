@@ -204,20 +204,19 @@ test('a static member may take its time to restart', async () => {
   expect(await causes()).toEqual(['not-fetching']);
 });
 
-test.each([0, 3])('a consumer that never commits starts at the end again, after %i more records', async (count) => {
+test('a consumer that starts at the end again has skipped only what its earlier run did not fetch', async () => {
   const { kafka, run, pass, findings } = await group({ library: 'sarama' });
   const first = await run();
   await first.fetch([0]);
   await first.leave();
   await first.end();
-  if (count > 0) await kafka.produce('jobs', records(count));
+  await kafka.produce('jobs', records(3));
   pass(1000);
   const { listEnd, fetch } = await run();
   await listEnd();
-  await fetch([5 + count]);
+  await fetch([8]);
   const [finding] = await findings();
-  expect(finding).toMatchObject({ cause: 'started-at-latest', message: expect.stringContaining('committed nothing') });
-  expect(finding.message.includes('skipped 3')).toBe(count > 0);
+  expect(finding).toMatchObject({ cause: 'started-at-latest', message: expect.stringContaining('skipped 3') });
 });
 
 test('kafkajs gives up after a handler has thrown several times', async () => {

@@ -205,7 +205,7 @@ test('retries count from the reset, also for a consumer that still asks for a re
   expect(await findings()).toMatchObject([{ cause: 'stuck-at-record', offset: 8 }]);
 });
 
-test('only a repeated request for a missing topic brings its finding back after a reset', async () => {
+test('a missing topic is not blamed on a group that its connection used before a reset', async () => {
   const { kafka, consumer } = await start();
   const { client } = await consumer();
   const request = (name) => client.send('Metadata', 4, { topics: [{ name }], allowAutoTopicCreation: false });
@@ -215,10 +215,8 @@ test('only a repeated request for a missing topic brings its finding back after 
   await kafka.reset();
   expect(await causes()).toEqual([]);
   await request('jobz');
-  expect(await causes()).toEqual(['workers empty-topic']);
-  await kafka.reset();
-  await request('another');
   expect(await causes()).toEqual([]);
+  expect((await kafka.report()).text).toContain('jobz (requested, but does not exist)');
 });
 
 test.each([
@@ -247,7 +245,7 @@ test('a time-out calls records deleted only if no reset removed them', async () 
   await producer.write('x');
   await kafka.reset();
   await producer.end(true);
-  expect(await timeout()).toMatch(/but found none\.$/);
+  expect(await timeout()).toMatch(/but found none\.$/m);
   const [{ offset }] = await kafka.produce('jobs', records(1));
   await kafka.trimTopic('jobs', { to: { offset: offset + 1 } });
   expect(await timeout()).toContain('have been deleted');

@@ -1,4 +1,4 @@
-// A topic that a client has deleted had the right name, even if another topic has a similar one.
+// A deletion is one clause of a finding. It hides no similar name, and gets no remedy.
 import { Kafka, logLevel } from 'kafkajs';
 import { expect, test } from 'vitest';
 import { startTestkit } from '../../../support/clusters/front-ends.ts';
@@ -15,30 +15,28 @@ async function readOnce(kafka, groupId: string, topic: string) {
   await consumer.disconnect();
 }
 
-test.each([false, true])("a group's note names the deletion (created again: %s)", async (isRecreated) => {
-  const kafka = await startTestkit('broker', { topics: [{ name: 'order' }, { name: 'orders' }] });
+test.each(['invoices', 'order'])('the note about the deleted topic %s names a similar one, if any', async (name) => {
+  const kafka = await startTestkit('broker', { topics: [{ name }, { name: 'orders' }] });
   await kafka.produce('orders', records(1));
-  await readOnce(kafka, 'crm', 'order');
-  await kafka.deleteTopic('order');
-  if (isRecreated) await kafka.createTopic('order');
+  await readOnce(kafka, 'crm', name);
+  await kafka.deleteTopic(name);
 
-  const { findings, text } = await kafka.explain({ relevant: true });
-  expect(findings).toMatchObject([{ cause: 'empty-topic', problem: false, group: 'crm', topic: 'order' }]);
-  expect(text).toContain('reads "order", which a client deleted');
-  expect(text.includes('created again')).toBe(isRecreated);
-  expect(text).not.toMatch(/name|"orders"|never/);
+  const [{ problem, message, remedy }] = (await kafka.explain({ relevant: true })).findings;
+  const similar = name === 'order' ? ', while "orders" has records' : '';
+  expect([problem, message]).toEqual([false, `Group "crm" reads "${name}", which was deleted${similar}.`]);
+  expect(remedy === '').toBe(name === 'invoices');
 });
 
-test('a deletion during the set-up does not hide a misspelling', async () => {
-  const kafka = await startTestkit('broker', { topics: [{ name: 'orders' }, { name: 'ordrs' }] });
+test.each(['ordrs', 'dev.orders'])('a deletion during the set-up does not hide %s', async (name) => {
+  const kafka = await startTestkit('broker', { topics: [{ name: 'orders' }, { name }] });
   await kafka.deleteTopic('orders');
   await kafka.createTopic('orders');
-  await kafka.produce('ordrs', records(1));
+  await kafka.produce(name, records(1));
   await readOnce(kafka, 'crm', 'orders');
 
   const { findings, text } = await kafka.explain({ relevant: true });
-  expect(findings).toMatchObject([{ cause: 'empty-topic', problem: true }]);
-  expect(text).toMatch(/deleted and created again, .* while "ordrs" has records/);
+  expect(findings).toMatchObject([{ cause: 'empty-topic', problem: name === 'ordrs' }]);
+  expect(text).toContain(`deleted and created again, and has had no record since, while "${name}" has records`);
 });
 
 test('the note of a consumer without a group names the deletion too', async () => {
@@ -48,8 +46,9 @@ test('the note of a consumer without a group names the deletion too', async () =
   await (await consumer()).fetch([0], 'jbos');
 
   const { text } = await kafka.explain();
-  expect(text).toMatch(/without a group .* reads "jbos", which a client deleted/);
-  expect(text).not.toMatch(/name|"jobs"|never/);
+  expect(text).toMatch(
+    /without a group .* reads "jbos", which was deleted and created again.* while "jobs" has records/,
+  );
 });
 
 test('so does the finding of a client that may not create the topic again', async () => {
@@ -60,19 +59,4 @@ test('so does the finding of a client that may not create the topic again', asyn
 
   const { text } = await kafka.explain();
   expect(text).toContain('A client deleted the topic');
-  expect(text).not.toContain('name');
-});
-
-test('in a report these notes share a line, which hides no other empty topic', async () => {
-  const names = ['a', 'b', 'c', 'd', 'kept'];
-  const kafka = await startTestkit('broker', { topics: names.map((name) => ({ name })) });
-  await Promise.all(names.map((name) => readOnce(kafka, `of-${name}`, name)));
-  for (const name of names.slice(0, -1)) await kafka.deleteTopic(name);
-
-  const { findings, text } = await kafka.explain({ relevant: true });
-  expect(findings).toHaveLength(5);
-  expect(text.split('\n')).toEqual([
-    expect.stringContaining('"kept", which has never had a record'),
-    expect.stringMatching(/deleted topics "a", "b", "c" and 1 more, .* groups "of-a", "of-b", "of-c" and 1 more/),
-  ]);
 });

@@ -67,9 +67,9 @@ test('without a cause, a group gets its latest events with repeats counted', asy
   await client.send('OffsetFetch', 5, { groupId: 'workers', topics: [{ name: 'jobs', partitionIndexes: [0] }] });
   for (const offset of [9, 9, 9, 0]) await fetch(offset);
   expect(await findings()).toMatchObject([
+    { cause: 'unknown', remedy: '' },
     {
       cause: 'unknown',
-      group: 'workers',
       message: expect.stringMatching(/Latest events: .*offset 9 .*\(logged 3 times/),
     },
   ]);

@@ -211,7 +211,7 @@ test('fetches of a shared client ID are attributed to no group', async ({ kafka,
   await consume({ groupId: 'other', fromBeginning: false });
   const { offsets } = await consume({ autoCommit: false });
   await eventually(() => offsets.length).toBe(5);
-  expect((await shows('unknown')).remedy).toContain('its own client ID');
+  expect((await shows('unknown')).message).toContain('with the same client ID');
   expect((await kafka.explain()).positions).toEqual([]);
 });
 
@@ -247,7 +247,9 @@ test(
   async ({ kafka, consume, shows }) => {
     const [admin, ann] = users.map((user) => ({ mechanism: 'plain', ...user }));
     await expect(consume({ sasl: ann })).rejects.toThrow();
-    expect((await shows('access-denied!', 'no-members!')).remedy).toMatch(/restart.*run: ottla acls .* Read --topic/);
+    expect((await shows('access-denied!', 'no-members!')).remedy).toMatch(
+      /restart.*consumer needs Read.*run: ottla acls .* Write --topic/,
+    );
     await consume({ sasl: admin, fromBeginning: false });
     await shows('started-at-latest');
     await kafka.addAcls([{ principal: 'User:ann', group: 'own', operations: ['DESCRIBE'] }]);
@@ -262,7 +264,7 @@ test(
     expect(explanation.text).not.toContain('Latest events');
     await kafka.addAcls([{ principal: 'User:ann', cluster: true, operations: ['DESCRIBE'] }]);
     const { text } = await restricted.explain();
-    expect(text).toMatch(/Latest events: .*is rebalancing because .*\(logged /);
+    expect(text).toContain('topics that you may not describe');
     expect(text).not.toContain('orders');
   },
   { users, acl: true },

@@ -36,7 +36,8 @@ export async function start({ partitions = 1, settings = {}, ...options } = {}) 
     return {
       client,
       fetch,
-      lookUp: () => client.send('OffsetFetch', 5, { groupId: 'workers', topics: [{ name: 'jobs', partitionIndexes }] }),
+      lookUp: (name = 'jobs') =>
+        client.send('OffsetFetch', 5, { groupId: 'workers', topics: [{ name, partitionIndexes }] }),
       listEnd: () =>
         client.send('ListOffsets', 2, {
           replicaId: -1,

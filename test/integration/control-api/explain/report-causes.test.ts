@@ -74,6 +74,6 @@ test('a finding lists the partitions with the largest lag, and counts the others
   await fetch([0, 0, 0, 0, 0, 0]);
 
   const [{ message }] = await findings();
-  expect(message.match(/jobs-\d/g)).toEqual(['jobs-5', 'jobs-4', 'jobs-3']);
-  expect(message).toContain('3 more partitions have lag');
+  expect(message.match(/jobs-\d/g)).toEqual(['jobs-5', 'jobs-4', 'jobs-3', 'jobs-2', 'jobs-1']);
+  expect(message).toMatch(/a lag of 45 in .*, and 1 more/);
 });

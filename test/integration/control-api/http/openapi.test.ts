@@ -182,6 +182,7 @@ describe('the OpenAPI description', () => {
     for (const name of ['chaosStatus', 'describeChaos', 'stopChaos', 'advice'] as const) await use(name, run);
     await use('explain', {});
     await use('overview', {});
+    await use('report', { after: (await use('mark', {})).cursor });
     await broker.produce('input', [{ key: 'a', value: '1' }]);
     await use('verifyDelivery', {}, { from: 'input', ids: ['a'] });
     await use('advance', {}, { duration: '1s' });

@@ -77,7 +77,7 @@ test('the report of ottla run has it once, and one line for many later warnings'
     encoding: 'utf8',
   });
   expect(stderr.trim().split('\n').slice(-3)).toEqual([
-    expect.stringContaining('the broker saw these problems:'),
+    expect.stringContaining('the broker saw this:'),
     expect.stringMatching(/request-rejected: .*"schema-registry".*ottla\.http\.allowed\.hosts/),
     expect.stringMatching(/schema-warning: .*s24.*24 more like it/),
   ]);

@@ -698,11 +698,33 @@ class PlainApi(BaseApi):
 
         Args:
             group: Defaults to every group that the caller may describe.
-            relevant: Whether to select the findings for the report of a failed test. No group counts as working. Of
-                more than three findings, those about groups that have committed everything are left out. The text also
-                shortens the notes.
+            relevant: Whether to select the findings for the report of a failed test. This leaves out the groups
+                that show nothing unusual, and the notes of those that were inactive since the latest mark or reset. The
+                text also shortens the notes.
         """
         return self._port.call("explain", models.Explanation, group=group, relevant=relevant)
+
+    def mark(self) -> models.ReportMark:
+        """Mark the start of a test for its report."""
+        return self._port.call("mark", models.ReportMark)
+
+    def report(
+        self,
+        *,
+        after: str | None = None,
+        since: Time | None = None,
+        facts_only: bool | None = None,
+    ) -> models.Report:
+        """Describe what has happened since a test began.
+
+        Args:
+            after: The cursor of a mark. Defaults to the last reset, or else the broker's start. Any other cursor
+                only selects the events.
+            since: Lists only the events at or after this time, in milliseconds since the epoch.
+            facts_only: Whether to return only the topics and groups since the latest mark or reset, as a timed-out
+                wait shows them.
+        """
+        return self._port.call("report", models.Report, after=after, since=epoch_ms(since), facts_only=facts_only)
 
     def overview(self) -> models.Overview:
         """Show who writes and reads which topics."""
@@ -834,6 +856,8 @@ class AsyncPlainApi[Target](Counterpart[Target]):
     chaos_status = awaitable(PlainApi.chaos_status)
     advice = awaitable(PlainApi.advice)
     explain = awaitable(PlainApi.explain)
+    mark = awaitable(PlainApi.mark)
+    report = awaitable(PlainApi.report)
     overview = awaitable(PlainApi.overview)
     kdc = awaitable(PlainApi.kdc)
     change_kdc = awaitable(PlainApi.change_kdc)

@@ -978,8 +978,6 @@ class Finding:
     topic: str | None = dataclasses.field(default=None, kw_only=True)
     partition: int | None = dataclasses.field(default=None, kw_only=True)
     offset: int | None = dataclasses.field(default=None, kw_only=True)
-    topic_deleted: bool | None = dataclasses.field(default=None, kw_only=True)
-    """It is true if `topic` has no records because a client deleted it, and absent otherwise."""
 
 
 @dataclasses.dataclass(frozen=True)
@@ -1010,6 +1008,22 @@ class Explanation:
     """The empty topics that a Metadata request auto-created with shortcuts on. It needs `relevant` and no `group`, and
     is absent if there are none.
     """
+
+
+@dataclasses.dataclass(frozen=True)
+class ReportMark:
+    """The start of a test, as the brokers have noted it."""
+
+    cursor: str
+    """Pass it as `after` to `report` or to `events`."""
+
+
+@dataclasses.dataclass(frozen=True)
+class Report:
+    """What has happened since a test began."""
+
+    text: str
+    """It is meant for people, and its wording may change."""
 
 
 @dataclasses.dataclass(frozen=True)
@@ -1074,6 +1088,12 @@ class FlowGroup:
     """It is None if the group could not be described."""
     topics: list[FlowRead]
     """The topics that it subscribes to or has committed an offset for, including those that do not exist."""
+    streams: bool | None = dataclasses.field(default=None, kw_only=True)
+    """It is true for a Kafka Streams application, which commits less often than other consumers, and absent otherwise.
+    """
+    seek_time: int | None = dataclasses.field(default=None, kw_only=True)
+    """When its offsets were last changed by a seek, in milliseconds since the epoch. It is absent if no seek is known.
+    """
     examined: bool
     """Whether `explain` has examined it. If not, the lack of a problem says nothing about its health."""
 
@@ -1314,6 +1334,8 @@ __all__ = [
     "RecordSchema",
     "RecordTail",
     "RegisteredSchema",
+    "Report",
+    "ReportMark",
     "ResourceType",
     "SchemaCheck",
     "SchemaDetails",

@@ -24,15 +24,14 @@ for (const { title, pattern } of RUNS) {
   test(`${title} shows ${pattern.trouble?.cause ?? 'no problem'}`, () => expectVerdict(pattern, momentsOf(title)));
 }
 
-test('steady traffic is called working, but never after a failure', () => {
+test('steady traffic gets one calm sentence with its lag, and no advice to rewind', () => {
   const steady = RUNS.filter(({ title }) => title.startsWith('steady traffic')).flatMap(({ title }) =>
-    momentsOf(title),
+    momentsOf(title).flat(),
   );
-  expect(steady.flat().some(({ message }) => message.includes('is working'))).toBe(true);
-  const afterFailure = Object.values(samples).flatMap((all) =>
-    all.flatMap((sample) => groupFindings({ ...sample, isAfterFailure: true })),
-  );
-  expect(afterFailure.filter(isHealthy)).toEqual([]);
+  const calm = steady.filter(({ cause }) => cause === 'unknown');
+  expect(calm.length).toBeGreaterThan(0);
+  for (const { message } of calm) expect(message).toMatch(/has \d+ members? .*, and has a lag of \d+/);
+  expect(steady.filter((each) => ['unknown', 'caught-up'].includes(each.cause) && !isHealthy(each))).toEqual([]);
 });
 
 test('the decision table is current (OTTLA_RECORD=1)', () => {

@@ -61,6 +61,21 @@ public non-sealed class ControlApi implements BrowseApi, ChaosApi, ClusterApi, C
     return bind(http(this).get("/explain", options.toJson()), Explanation.class);
   }
 
+  /** Mark the start of a test for its report. */
+  public ReportMark mark() {
+    return bind(http(this).post("/marks"), ReportMark.class);
+  }
+
+  /** Describe what has happened since a test began. */
+  public Report report() {
+    return bind(http(this).get("/report"), Report.class);
+  }
+
+  /** Describe what has happened since a test began. */
+  public Report report(ReportOptions options) {
+    return bind(http(this).get("/report", options.toJson()), Report.class);
+  }
+
   /** Show who writes and reads which topics. */
   public Overview overview() {
     return bind(http(this).get("/overview"), Overview.class);

@@ -13,8 +13,9 @@ public final class ExplainOptions extends Fields {
   }
 
   /**
-   * Whether to select the findings for the report of a failed test. No group counts as working. Of more than three
-   * findings, those about groups that have committed everything are left out. The text also shortens the notes.
+   * Whether to select the findings for the report of a failed test. This leaves out the groups that show nothing
+   * unusual, and the notes of those that were inactive since the latest mark or reset. The text also shortens the
+   * notes.
    */
   public ExplainOptions relevant(boolean relevant) {
     set("relevant", relevant);

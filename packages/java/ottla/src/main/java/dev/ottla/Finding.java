@@ -17,7 +17,6 @@ import org.jspecify.annotations.Nullable;
  * @param remedyWithoutCommand The sentences of the remedy before {@code commandPurpose}. It is absent if there is no
  * command.
  * @param group It is absent if the broker cannot tell the client's group, as after a failed login.
- * @param topicDeleted It is true if {@code topic} has no records because a client deleted it, and absent otherwise.
  */
 public record Finding(
     String cause,
@@ -30,5 +29,4 @@ public record Finding(
     @Nullable String group,
     @Nullable String topic,
     @Nullable Integer partition,
-    @Nullable Long offset,
-    @Nullable Boolean topicDeleted) {}
+    @Nullable Long offset) {}

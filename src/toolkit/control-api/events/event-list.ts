@@ -1,42 +1,55 @@
-/** Lists the problems among a broker's events, for the report of a failed command. */
+/** Lists a broker's events, for the report of a failure. */
 import { suggestionOf } from '../../../base/event-text.ts';
 import { groupedBy } from '../../../base/grouped-by.ts';
-import { abbreviatedList, quoted } from '../../../base/phrases.ts';
-import { printable } from '../../../base/printable.ts';
+import { abbreviatedList, counted, quoted } from '../../../base/phrases.ts';
 import type { KafkaEvent } from '../../public/events.ts';
 import { mostSevere, severityOf } from './severity.ts';
 
-const LINES_MAX = 20;
+const PROBLEMS_MAX = 20;
+const ROUTINE_EVENTS_MAX = 10;
 const SEPARATE_WARNINGS_MAX = 3;
 
-/** `listed` has the events that the lines quote or count. */
-export function problemList(problems: readonly KafkaEvent[]): { lines: string[]; listed: KafkaEvent[] } {
+/** Routine events have a limit of their own, so that they never displace a problem. */
+export function eventList(events: readonly KafkaEvent[], { namesBrokers }: { namesBrokers: boolean }): string[] {
+  const routine = events.filter((event) => severityOf(event) === 'neutral');
+  const problems = events.filter((event) => severityOf(event) !== 'neutral');
+
   // Each line quotes its latest event, and counts the earlier ones.
   const earlierByLatest = new Map<KafkaEvent, KafkaEvent[]>();
   for (const alike of groupedBy(problems, likenessOf).values()) {
     if (alike.length > SEPARATE_WARNINGS_MAX) earlierByLatest.set(alike.at(-1)!, alike.slice(0, -1));
     else for (const event of alike) earlierByLatest.set(event, []);
   }
-
   const candidates = problems.filter((event) => earlierByLatest.has(event));
-  const shown = mostSevere(candidates, LINES_MAX);
-  return {
-    lines: shown.map((event) => lineOf(event, earlierByLatest.get(event)!)),
-    listed: shown.flatMap((event) => [event, ...earlierByLatest.get(event)!]),
-  };
+  const shown = new Set([...mostSevere(candidates, PROBLEMS_MAX), ...routine.slice(-ROUTINE_EVENTS_MAX)]);
+
+  let omittedCount = events.length;
+  const lines = events
+    .filter((event) => shown.has(event))
+    .map((event) => {
+      const earlier = earlierByLatest.get(event) ?? [];
+      omittedCount -= 1 + earlier.length;
+      return `${clockTime(event.time)}${namesBrokers ? ` broker ${event.nodeId}` : ''} ${lineOf(event, earlier)}`;
+    });
+  return omittedCount > 0 ? [`This leaves out ${counted(omittedCount, 'event')}.`, ...lines] : lines;
 }
 
-/** A refusal is like no other event, because any of them may be why the command failed. */
+/** A refusal is like no other event, because any of them may be the cause of the failure. */
 function likenessOf(event: KafkaEvent): unknown {
   const { kind, details } = event;
   return severityOf(event) === 'warn' ? `${kind} ${details['cause']} ${'pausedMs' in details}` : event;
+}
+
+function clockTime(timeMs: number): string {
+  const date = new Date(timeMs);
+  return `${date.toTimeString().slice(0, 8)}${date.toISOString().slice(-5, -1)}`;
 }
 
 function lineOf(event: KafkaEvent, earlier: readonly KafkaEvent[]): string {
   // The broker is about to end, so a pasted command would change another one.
   const message = suggestionOf(event)?.summary ?? event.message;
   const repeats = event.count > 1 ? ` (${event.count} times)` : '';
-  return printable(`${event.kind}: ${message}${repeats}${earlier.length > 0 ? othersClause(earlier) : ''}`);
+  return `${event.kind}: ${message}${repeats}${earlier.length > 0 ? othersClause(earlier) : ''}`;
 }
 
 function othersClause(earlier: readonly KafkaEvent[]): string {

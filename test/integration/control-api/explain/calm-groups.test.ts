@@ -1,4 +1,4 @@
-// A group that does well gets one sentence, except in the report of a failure.
+// A group without a finding gets one sentence, which claims nothing but its members, lag and last commit.
 import kafkajs from 'kafkajs';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { clientCli, outputOf } from '../../../support/clients/client-cli.ts';
@@ -6,32 +6,31 @@ import { ShareClient } from '../../../support/clients/share-client.ts';
 import { disconnect, records, start } from './replayed-consumer.ts';
 
 const { MemberMetadata, MemberAssignment } = kafkajs.AssignerProtocol;
-const WORKING = {
+const calm = (lag: number) => ({
   cause: 'unknown',
   problem: false,
-  message: expect.stringMatching(/^[^.]* is working[^.]*\.$/),
+  message: expect.stringMatching(`^Group "workers" has 1 member .*, and has a lag of ${lag} in jobs-0`),
   remedy: '',
-};
-const DOUBTED = { cause: 'unknown', message: expect.stringContaining('shows no known cause') };
+});
 
 /** `join` starts a member that holds both partitions of "jobs", of which the first has five records. */
-async function group(assignor = 'range') {
+async function group(assignor = 'range', topic = 'jobs') {
   const broker = await start({ partitions: 2 });
   const join = async () => {
     const { client, lookUp, fetch } = await broker.consumer();
     await client.send('ApiVersions', 3, { clientSoftwareName: 'librdkafka', clientSoftwareVersion: '1' });
     const { memberId, generationId } = await client.send('JoinGroup', 3, {
       ...{ groupId: 'workers', sessionTimeoutMs: 60_000, rebalanceTimeoutMs: 300_000, protocolType: 'consumer' },
-      protocols: [{ name: assignor, metadata: MemberMetadata.encode({ version: 0, topics: ['jobs'] }) }],
+      protocols: [{ name: assignor, metadata: MemberMetadata.encode({ version: 0, topics: [topic] }) }],
     });
-    const assignment = MemberAssignment.encode({ version: 0, assignment: { jobs: [0, 1] } });
+    const assignment = MemberAssignment.encode({ version: 0, assignment: { [topic]: [0, 1] } });
     await client.send('SyncGroup', 2, {
       groupId: 'workers',
       memberId,
       generationId,
       assignments: [{ memberId, assignment }],
     });
-    await lookUp();
+    await lookUp(topic);
 
     const commit = (committedOffset, partitionIndex = 0) => {
       broker.pass(2);
@@ -47,7 +46,7 @@ async function group(assignor = 'range') {
       await client.send('LeaveGroup', 2, { groupId: 'workers', memberId });
       await disconnect(client);
     };
-    return { fetch, commit, close };
+    return { client, fetch, commit, close };
   };
   return { ...broker, join };
 }
@@ -71,46 +70,27 @@ describe('a stable group with lag', () => {
   test.each([
     ['range', 10_000],
     ['stream', 60_000],
-  ])('with the assignor %s is working %i ms after its last commit, but not 3 s later', async (assignor, ms) => {
+  ])('with the assignor %s gets no finding %i ms after its last commit, but 3 s later', async (assignor, ms) => {
     const { idle, findings, causes } = await halfway(assignor);
     await idle(ms);
-    expect(await findings()).toMatchObject([WORKING]);
+    expect(await findings()).toMatchObject([calm(3)]);
     await idle(3000);
     expect(await causes()).toEqual(['not-committing']);
   });
 
-  test('is working while the lag of an idle partition is new, but not once that is old', async () => {
-    const { kafka, idle, commit, findings } = await halfway();
-    await idle(100_000);
-    await commit(3);
-    await kafka.produce('jobs', records(1, 1));
-    await idle(0);
-    expect(await findings()).toMatchObject([WORKING]);
-
-    await idle(13_000, [5, 1]);
-    await commit(4);
-    expect(await findings()).not.toContainEqual(expect.objectContaining({ remedy: '' }));
+  test('is not called working if it keeps going back and committing', async () => {
+    const { fetch, commit, findings } = await halfway();
+    for (const offset of [5, 2, 5, 2]) await fetch([offset, 0]).then(() => commit(offset));
+    expect(JSON.stringify(await findings())).not.toContain('working');
   });
 
-  test('is not working if its member has advanced nowhere, and that finding omits the old join', async () => {
-    const { kafka, idle, commit, findings } = await halfway();
-    await commit(5);
-    await idle(30_000);
-    await kafka.produce('jobs', records(1));
-    await idle(0);
-    const [finding] = await findings();
-    expect(finding).toMatchObject(DOUBTED);
-    expect(finding.message).not.toContain('joined');
-    expect((await kafka.explain({ relevant: true })).text).toContain('joined');
-  });
-
-  test('is not working if it has only committed the position at which it started', async () => {
-    const { join, findings } = await group();
-    const { fetch, commit } = await join();
-    await fetch([0, 0]);
-    await commit(0);
-    await commit(0, 1);
-    expect(await findings()).toMatchObject([DOUBTED]);
+  test('is not blamed for a member that an administrator has expired', async () => {
+    const { kafka, causes } = await halfway();
+    await kafka.expireMember('workers', (await kafka.group('workers')).members[0].memberId);
+    expect(await causes()).not.toContainEqual(expect.stringContaining('slow-handler'));
+    const [event] = await kafka.events({ kind: 'member-timed-out' });
+    expect(event).toMatchObject({ message: expect.stringContaining('an administrator removed') });
+    expect(event.setting).toBeUndefined();
   });
 
   test('of Kafka Streams is not doubted before its first commit is due', async () => {
@@ -119,38 +99,81 @@ describe('a stable group with lag', () => {
     await fetch([0, 0]);
     pass(29_000);
     await fetch([5, 0]);
-    expect(await findings()).toMatchObject([
-      { cause: 'unknown', message: expect.not.stringContaining('working'), remedy: '' },
-    ]);
+    expect(await findings()).toMatchObject([calm(5)]);
     pass(35_000);
     await fetch([5, 0]);
     expect(await causes()).toEqual(['not-committing']);
   });
 
-  test('is not called working in a report, by a wait or by ottla wait', async () => {
+  test('has its offsets in the timeout of a wait and of ottla wait', async () => {
     const { kafka } = await halfway();
-    expect((await kafka.explain({ relevant: true })).findings).toMatchObject([DOUBTED]);
+    const facts = 'Group "workers": 1 member; jobs-0 committed 2, lag 3';
+    expect((await kafka.explain({ relevant: true })).findings).toEqual([]);
     for (const condition of [
       { group: 'workers', lag: 0 },
       { topic: 'jobs', atLeast: 9 },
     ]) {
-      await expect(kafka.waitFor({ ...condition, timeoutMs: 50 })).rejects.toThrow('shows no known cause');
+      await expect(kafka.waitFor({ ...condition, timeoutMs: 50 })).rejects.toThrow(facts);
     }
     const cli = clientCli('-b', kafka.bootstrapServers);
-    expect((await cli(['wait', '--group', 'workers', '--lag', '0', '--timeout', '0.2'])).stderr).toContain(
-      'shows no known cause',
+    expect((await cli(['wait', '--group', 'workers', '--lag', '0', '--timeout', '0.2'])).stderr).toContain(facts);
+    expect(await outputOf(cli(['explain', 'workers']))).toMatch(
+      /has a lag of 3 in jobs-0; it last committed \d+ s ago/,
     );
-    expect(await outputOf(cli(['explain', 'workers']))).toContain('is working');
   });
 });
 
-test('a group that has caught up gets advice only if an earlier run did the reading, or after a failure', async () => {
-  const { kafka, commit, close, join, findings, pass } = await halfway();
+test('a stopped group that an administrator has moved has not stopped at its new offset', async () => {
+  const { kafka, join, findings, pass } = await group();
+  const { fetch, close } = await join();
+  await fetch([0, 0]);
+  await close();
+  expect(await findings()).toMatchObject([{ message: expect.stringContaining('stopped at offset 0') }]);
+  pass(10);
+  await kafka.seek('workers', { topic: 'jobs', partition: 0, to: { offset: 3 } });
+  expect(JSON.stringify(await findings())).not.toMatch(/stopped at|failed at/);
+  expect((await kafka.overview()).groups).toMatchObject([{ seekTime: expect.any(Number) }]);
+});
+
+test.each(['jobs', 'jbos'])('a deleted group that read %s is gone everywhere', async (topic) => {
+  const { kafka, join, pass } = await group('range', topic);
+  const { fetch, close } = await join();
+  await fetch([0], topic);
+  await close();
+  pass(10);
+  expect((await kafka.explain()).findings).not.toEqual([]);
+  await kafka.deleteGroup('workers');
+  expect((await kafka.explain()).findings).toEqual([]);
+  expect(await kafka.overview()).toMatchObject({ groups: [], problems: [], readers: [] });
+  expect((await kafka.explain({ group: 'workers' })).findings).toMatchObject([
+    { message: 'Group "workers" does not exist.' },
+  ]);
+});
+
+test('a start at the end is worded for the only partition without a commit', async () => {
+  const { kafka, join, pass, findings } = await group();
+  const first = await join();
+  await first.fetch([0, 0]);
+  await first.commit(5);
+  await first.close();
+  await kafka.produce('jobs', records(1, 1));
+  pass(1000);
+  const { client, fetch } = await join();
+  const partitions = [{ partitionIndex: 1, timestamp: -1 }];
+  await client.send('ListOffsets', 2, { replicaId: -1, topics: [{ name: 'jobs', partitions }] });
+  await fetch([5, 1]);
+  const [{ message }] = await findings();
+  expect(message).toBe(
+    'Group "workers" started at the end of jobs-1 because it had no committed offset there, so it skipped 1 earlier record.',
+  );
+});
+
+test('a group that has caught up gets advice only if an earlier run did the reading', async () => {
+  const { commit, close, join, findings, pass } = await halfway();
   await commit(5);
   expect(await findings()).toMatchObject([
-    { cause: 'caught-up', message: expect.stringContaining('caught up'), remedy: '' },
+    { cause: 'caught-up', message: expect.stringContaining('a lag of 0'), remedy: '' },
   ]);
-  expect((await kafka.explain({ relevant: true })).findings).toMatchObject([{ command: expect.any(Array) }]);
 
   await close();
   pass(10);
@@ -234,5 +257,5 @@ test('a read_committed group that has committed past aborted records is told tha
   const aborted = await readAfter('abort', 2);
   expect(aborted).toMatchObject({ cause: 'caught-up', message: expect.stringContaining('only aborted records') });
   expect(aborted.command).toBeUndefined();
-  expect((await readAfter('commit', 4)).message).toContain('has committed everything');
+  expect((await readAfter('commit', 4)).message).toContain('a lag of 0');
 });

@@ -1,0 +1,90 @@
+/** Words what the brokers have counted since a mark: the records of each topic, and the offsets of the active groups. */
+import { counted, quoted } from '../../../base/phrases.ts';
+import { isInternalTopic } from '../../../base/topic-name.ts';
+import { lagOf } from '../../client/admin/lag.ts';
+import { listGroups } from '../../client/admin/list-groups.ts';
+import { type FoundGroup, findGroup } from '../../client/admin/membership.ts';
+import { listed, partitionName } from '../../client/admin/phrases.ts';
+import type { GroupPartition } from '../../public/groups.ts';
+import type { Session } from '../session.ts';
+import type { Period } from './marks.ts';
+
+const CHANGED_TOPICS_MAX = 30;
+const UNCHANGED_TOPICS_MAX = 8;
+const GROUPS_MAX = 8;
+
+/** `start` completes "Written since". */
+export function topicsLine({ cluster, permissions }: Session, period: Period, start: string): string {
+  const { topicsByName } = cluster.home.image();
+  const caller = permissions();
+  const names = [...new Set([...period.topics.keys(), ...topicsByName.keys()])]
+    .filter((name) => !isInternalTopic(name) && name !== cluster.home.config.registry.topic)
+    .filter((name) => caller.allowsSilently('DESCRIBE', 'TOPIC', name))
+    .sort();
+
+  const [changed, missing, unknown, unchanged]: [string[], string[], string[], string[]] = [[], [], [], []];
+  for (const name of names) {
+    const count = period.topics.get(name) ?? 0;
+    const partitions = topicsByName.get(name)?.partitions.values();
+    const mayBeHigher = (nodeIds: readonly number[]): boolean =>
+      nodeIds.some((nodeId) => period.unknownBrokers.includes(nodeId));
+    const isUnknown = partitions
+      ? [...partitions].some(({ replicas }) => mayBeHigher(replicas))
+      : period.unknownBrokers.length > 0;
+    if (count > 0) changed.push(isUnknown ? `${name} unknown (at least +${count})` : `${name} +${count}`);
+    else if (partitions === undefined) missing.push(`${name} (requested, but does not exist)`);
+    else if (isUnknown) unknown.push(`${name} unknown`);
+    else unchanged.push(`${name} +0`);
+  }
+
+  const parts = [
+    ...limited(changed, CHANGED_TOPICS_MAX, 'with records'),
+    ...limited(missing, UNCHANGED_TOPICS_MAX, 'missing'),
+    ...limited(unknown, UNCHANGED_TOPICS_MAX, 'unknown'),
+    ...limited(unchanged, UNCHANGED_TOPICS_MAX, 'with +0'),
+  ];
+  return `Written since ${start}: ${parts.join(', ') || 'no topic to show'}`;
+}
+
+function limited(items: readonly string[], countMax: number, others: string): readonly string[] {
+  return items.length <= countMax ? items : [...items.slice(0, countMax), `${items.length - countMax} more ${others}`];
+}
+
+/** The requests are sent by `owner`, so that a report causes no denials. */
+export async function groupLines(caller: Session, { client }: Session, period: Period): Promise<string[]> {
+  const permissions = caller.permissions();
+  const active = (await listGroups(client))
+    .filter(({ id, state }) => state !== 'Empty' || period.usedGroups.has(id))
+    .filter(({ id }) => permissions.allowsSilently('DESCRIBE', 'GROUP', id))
+    .sort((a, b) => Number(a.state === 'Empty') - Number(b.state === 'Empty'));
+
+  const lineOf = async (group: FoundGroup): Promise<string> => {
+    const { partitions } = await lagOf(group);
+    const visible = partitions.filter(({ topic }) => permissions.allowsSilently('DESCRIBE', 'TOPIC', topic));
+    const members = group.members.length === 0 ? 'no members' : counted(group.members.length, 'member');
+    return [`Group ${quoted(group.id)}: ${members}`, progressOf(group, visible, period)].filter(Boolean).join('; ');
+  };
+  const groups = await Promise.all(active.slice(0, GROUPS_MAX).map(({ id }) => findGroup(client, id)));
+  const lines = await Promise.all(groups.filter((group) => group !== null).map(lineOf));
+  const othersCount = active.length - GROUPS_MAX;
+  return othersCount > 0 ? [...lines, `This leaves out ${counted(othersCount, 'more active group')}.`] : lines;
+}
+
+/** The partitions with the largest lag come first, and then those whose offset has changed. */
+function progressOf({ id, type }: FoundGroup, partitions: readonly GroupPartition[], { offsets }: Period): string {
+  const all = partitions.map((each) => {
+    const name = partitionName(each);
+    const earlier =
+      offsets === null || type === 'share' ? each.committedOffset : (offsets.get(`${name} ${id}`) ?? null);
+    return { ...each, name, earlier, hasChanged: earlier !== each.committedOffset };
+  });
+  all.sort((a, b) => (b.lag ?? Infinity) - (a.lag ?? Infinity) || Number(b.hasChanged) - Number(a.hasChanged));
+
+  const noun = type === 'share' ? 'start offset' : 'committed';
+  return listed(
+    all,
+    ({ name, earlier, hasChanged, committedOffset, lag }) =>
+      `${name} ${noun} ${hasChanged ? `${earlier ?? 'none'} -> ` : ''}${committedOffset ?? 'none'}, lag ${lag ?? 'unknown'}`,
+    '; ',
+  );
+}

@@ -1,0 +1,43 @@
+import fc from 'fast-check';
+import { expect, test } from 'vitest';
+import { MARKS_MAX, Marks, TOPICS_PER_PERIOD_MAX } from '../../../src/apis/evidence/marks.ts';
+
+const take = (marks: Marks, id: number, offsets = new Map()) =>
+  marks.take({ id: String(id), kind: 'test', timeMs: id }, offsets);
+const since = (marks: Marks, id: number) => marks.since((mark) => mark.id === String(id));
+
+test('every mark keeps its offsets, and counts what follows it', () => {
+  const offsets = fc.array(fc.tuple(fc.constantFrom('a', 'b', 'c'), fc.nat(2))).map((entries) => new Map(entries));
+  const steps = fc.array(fc.record({ offsets: fc.option(offsets), count: fc.nat(5) }));
+  fc.assert(
+    fc.property(steps, (all) => {
+      const marks = new Marks();
+      for (const [id, step] of all.entries()) {
+        take(marks, id, step.offsets);
+        marks.appended('orders', step.count);
+      }
+      for (const [id, step] of all.entries()) {
+        const found = since(marks, id);
+        expect(found.offsets && new Map(found.offsets)).toEqual(step.offsets);
+        expect(found.topics).toEqual([['orders', all.slice(id).reduce((sum, { count }) => sum + count, 0)]]);
+      }
+    }),
+    { seed: 1 },
+  );
+});
+
+test('the oldest marks are forgotten, but the counts since the start stay complete', () => {
+  const marks = new Marks();
+  for (let id = 0; id < MARKS_MAX + 5; id++) {
+    take(marks, id);
+    marks.appended('orders', 1);
+  }
+  expect(since(marks, 0)).toMatchObject({ id: 'start', topics: [['orders', MARKS_MAX + 5]], hasAllTopics: true });
+});
+
+test('counts are incomplete beyond the limit of topics', () => {
+  const marks = new Marks();
+  for (let index = 0; index <= TOPICS_PER_PERIOD_MAX; index++) marks.appended(`t${index}`, 1);
+  take(marks, 1);
+  expect([since(marks, 0).hasAllTopics, since(marks, 1).hasAllTopics]).toEqual([false, true]);
+});
