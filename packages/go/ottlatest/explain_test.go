@@ -1,8 +1,6 @@
 package ottlatest
 
 import (
-	"net/http"
-	"net/http/httptest"
 	"strings"
 	"testing"
 	"time"
@@ -19,28 +17,34 @@ func TestExplainReturnsTheFindingsOfAGroup(t *testing.T) {
 	contains(t, kafka.Explain(ExplainOptions{}).Text, findings[0].Message, `"other"`)
 }
 
-func TestAFailedTestLogsFindingsOnlyIfTheyAreAvailable(t *testing.T) {
+func TestAFailedTestLogsItsReportIfThatIsAvailable(t *testing.T) {
 	if isChild() {
 		broker := must(Launch(ctx, Topic("prices", 1, Seed(NewRecord{Value: 4}))))
 		defer broker.Stop()
 		t.Run("with a group", func(t *testing.T) {
-			broker.Use(t).SeekGroup("crm", SeekOptions{To: Earliest(), Topic: "prices"})
+			kafka := broker.Use(t)
+			kafka.Produce("orders", NewRecord{Value: 1})
+			kafka.SeekGroup("crm", SeekOptions{To: Earliest(), Topic: "prices"})
+			kafka.Fault(FaultRule{API: "Produce", Topic: "misspelled", Error: "NOT_ENOUGH_REPLICAS"})
 			t.Fail()
 		})
 		t.Run("after the reset", func(t *testing.T) {
 			broker.Use(t)
 			t.Fail()
 		})
-		silent := httptest.NewServer(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) { <-r.Context().Done() }))
-		defer silent.Close()
-		(&Broker{ready: readyLine{ControlURL: silent.URL}, client: silent.Client()}).logFindings(t)
+		t.Run("without a broker", func(t *testing.T) {
+			broker.Use(t)
+			_ = broker.Stop()
+			t.Fail()
+		})
 		t.Log("The test has ended.")
 		return
 	}
 	t.Parallel()
 	output, _ := asChild(t).CombinedOutput()
-	contains(t, string(output), `Problem: Group "crm"`, "did not finish within 5 s", "The test has ended.")
-	equal(t, strings.Count(string(output), "Ottla's findings:"), 1)
+	contains(t, string(output), `Problem: Group "crm"`, "Written since this test began: orders +1, prices +0",
+		`"misspelled"`, "was never hit", "Ottla's report is not available.", "The test has ended.")
+	equal(t, strings.Count(string(output), `Problem: Group "crm"`), 1)
 }
 
 func TestAFailedTestWithoutAResetLogsOnlyItsOwnEvents(t *testing.T) {
@@ -57,8 +61,8 @@ func TestAFailedTestWithoutAResetLogsOnlyItsOwnEvents(t *testing.T) {
 	}
 	t.Parallel()
 	output, _ := asChild(t).CombinedOutput()
-	contains(t, string(output), "own-topic")
-	equal(t, strings.Contains(string(output), "other-topic"), false)
+	contains(t, string(output), "began: own-topic +1, other-topic +0")
+	equal(t, strings.Contains(string(output), "topic other-topic"), false)
 }
 
 func TestAFailedTestLogsOnlyTheRelevantFindings(t *testing.T) {

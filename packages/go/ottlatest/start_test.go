@@ -205,7 +205,7 @@ func TestAFailedTestLogsTheEvents(t *testing.T) {
 	t.Parallel()
 	output, err := asChild(t).CombinedOutput()
 	equal(t, err != nil, true)
-	contains(t, string(output), "start_test.go:", "max.message.bytes", "Ottla's latest events:", "topic-created: ")
+	contains(t, string(output), "start_test.go:", "max.message.bytes", "Ottla's report:", "topic-created: ")
 	equal(t, strings.Contains(string(output), "kafka.go:"), false)
 }
 

@@ -43,7 +43,7 @@ def patching(module, manager):
 
 def assert_unaffected(result):
     result.assert_outcomes(passed=1, failed=1)
-    result.stdout.fnmatch_lines(["E * its own failure", "*- Ottla events -*", "* topic-created: *evidence*"])
+    result.stdout.fnmatch_lines(["E * its own failure", "*- Ottla's report -*", "* topic-created: *evidence*"])
 
 
 @pytest.mark.parametrize("module", PATCHES)
@@ -116,7 +116,7 @@ def test_starts_with_more_options_than_a_pipe_holds_and_stops_without_a_kill():
     pytester.makepyfile(early=patch if is_early else "")
     result = run("" if is_early else patch, source, "-p", "early")
     result.assert_outcomes(passed=2, failed=1)
-    result.stdout.fnmatch_lines(["*- Ottla events -*", "* topic-created: *evidence*"])
+    result.stdout.fnmatch_lines(["*- Ottla's report -*", "* topic-created: *evidence*"])
 
 
 @pytest.mark.parametrize("effect", ["RuntimeError('broken')", "pytest.fail.Exception('broken')"])
@@ -134,7 +134,7 @@ def test_follows(ottla):
 """
     result = run("", source)
     result.assert_outcomes(passed=1, failed=1)
-    result.stdout.fnmatch_lines(["E * its own failure*", "*- Ottla events -*"])
+    result.stdout.fnmatch_lines(["E * its own failure*", "*- Ottla's report -*"])
 
 
 def test_a_failed_call_ends_under_a_frozen_clock(run):

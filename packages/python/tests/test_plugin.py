@@ -168,7 +168,7 @@ def test_each_xdist_worker_has_one_broker(run):
     pairs = set(re.findall(r"<(gw\d) (\d+)>", result.stdout.str()))
     assert len(pairs) == len(dict(pairs)) == len({pid for _, pid in pairs}) == 2
     assert not any(is_alive(pid) for _, pid in pairs)
-    assert result.stdout.str().count("Ottla events") == 6
+    assert result.stdout.str().count("Ottla's report") == 6
 
 
 def test_a_failure_is_reported_with_its_cause(run):
@@ -204,10 +204,10 @@ def test_a_failure_is_reported_with_its_cause(run):
             "The ottla marker has the unknown option 'topic'. The options are *topics, *",
             "The ottla marker takes only keyword arguments*",
             "E * OTTLA_TIMEOUT: *",
-            "*- Ottla events -*",
+            "*- Ottla's report -*",
+            'Fault {*"payed"*} was never hit. The nearest miss: *',
             "* record-rejected: *",
-            "fault(api='Produce', topic='payed', *) was never hit. The nearest miss: *",
-            "*- Ottla events -*",
+            "*- Ottla's report -*",
             "*The broker was killed by signal 9.",
         ]
     )

@@ -11,12 +11,12 @@ from ._broker import AsyncBroker, Broker
 from ._control.base import DEFAULT_TIMEOUT_SECONDS
 from ._options import NewTopic, topic_list
 from ._pool import BrokerPool
-from ._report import mark_test_start, report_sections
+from ._report import mark_test_start, report_section
 
 _RESET_DEFAULTS = {"delete_topics": True, "keep_topics": (), "reset_schemas": False}
 _OPTION_NAMES = [*inspect.signature(Broker.start).parameters, *_RESET_DEFAULTS]
 _BROKER = pytest.StashKey[Broker]()
-# For each broker that `ottla_session` has returned, the event cursor at the start of the current test.
+# For each broker that `ottla_session` has returned, the cursor of its mark at the start of the current test.
 _CURSORS = pytest.StashKey[WeakKeyDictionary[Broker, str]]()
 
 
@@ -112,7 +112,7 @@ def pytest_runtest_makereport(item: pytest.Item) -> Generator[None, Any]:
     if isinstance(broker, Broker) and (broker.running or report.when != "teardown"):
         was_reset = _BROKER in item.stash
         after = None if was_reset else item.config.stash[_CURSORS].get(broker)
-        report.sections.extend(report_sections(broker, after))
+        report.sections.append(report_section(broker, after))
 
 
 def _options_of(item: pytest.Item, session: dict[str, Any]) -> tuple[dict[str, Any], list[NewTopic]]:

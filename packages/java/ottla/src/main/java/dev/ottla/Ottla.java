@@ -211,20 +211,26 @@ public final class Ottla extends ControlApi implements AutoCloseable {
     return properties;
   }
 
-  /**
-   * Returns the text to show with a failed test: the last events since its start, the faults that were never hit, and
-   * the findings of {@link #explain()}. If the broker does not respond, the text says so.
-   */
+  /** Is like {@link #failureReportAfter}, for the time since the last reset. It lists only the events since a time. */
   public String failureReport(Instant since) {
-    return FailureReport.of(this, new EventQuery().since(since));
+    return failureText(new ReportOptions().since(since));
   }
 
   /**
-   * Is like {@link #failureReport}, with the events after an {@link EventPage#cursor()} from the test's start. It also
-   * works if the test's clock is mocked, or differs from the broker's.
+   * Returns the {@link #report()} to show with a failed test, given the cursor of a {@link #mark()} from its start. It
+   * never throws: if the broker does not respond, the text says so.
    */
   public String failureReportAfter(String cursor) {
-    return FailureReport.of(this, new EventQuery().after(cursor));
+    return failureText(new ReportOptions().after(cursor));
+  }
+
+  private String failureText(ReportOptions options) {
+    try {
+      // A test that has timed out leaves its thread interrupted, and needs the report most.
+      return "Ottla's report:\n" + Interrupts.postpone(() -> report(options).text());
+    } catch (RuntimeException | AssertionError e) {
+      return "Ottla's report is not available. " + e.getMessage();
+    }
   }
 
   /** Returns the last 1,000 lines of the broker's log, or none after {@link #connect()}. */

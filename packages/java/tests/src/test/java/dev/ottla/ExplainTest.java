@@ -4,10 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.ottla.internal.EventCursor;
-import dev.ottla.internal.FailureFindings;
-import java.net.InetAddress;
-import java.net.ServerSocket;
+import dev.ottla.internal.TestStart;
 import java.net.CookieHandler;
 import java.net.CookieManager;
 import java.net.URI;
@@ -15,13 +12,12 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 class ExplainTest {
   @Test
   void returnsFindingsAndReportsThemOnAnInterruptedThread() {
     try (Ottla kafka = Ottla.start()) {
-      assertFalse(kafka.failureReport(Instant.EPOCH).contains("findings"));
+      assertFalse(kafka.failureReport(Instant.EPOCH).contains("Note:"));
       kafka.createTopic("orders", 1);
       List.of("crm", "other").forEach(group -> kafka.seek(group, Seek.toLatest().topic("orders")));
       Explanation explanation = kafka.explain(new ExplainOptions().group("crm"));
@@ -29,7 +25,7 @@ class ExplainTest {
       Thread.currentThread().interrupt();
       String report = kafka.failureReport(Instant.EPOCH);
       assertTrue(Thread.interrupted());
-      assertTrue(report.contains("\nOttla's findings:\n  " + explanation.text() + "\n  Note: Group \"other\""), report);
+      assertTrue(report.contains("\n" + explanation.text() + "\nNote: Group \"other\""), report);
     }
   }
 
@@ -45,7 +41,7 @@ class ExplainTest {
       });
       try {
         String report = kafka.failureReportAfter("");
-        assertTrue(report.startsWith("Ottla's events are not available: an unexpected request"), report);
+        assertTrue(report.startsWith("Ottla's report is not available. an unexpected request"), report);
       } finally {
         CookieHandler.setDefault(previous);
       }
@@ -66,10 +62,10 @@ class ExplainTest {
   }
 
   @Test
-  void leavesOutAnExplanationThatFails() {
+  void saysThatAStoppedBrokerHasNoReport() {
     Ottla kafka = Ottla.start();
     kafka.close();
-    assertFalse(kafka.failureReport(Instant.EPOCH).contains("findings"));
+    assertTrue(kafka.failureReport(Instant.EPOCH).startsWith("Ottla's report is not available."));
   }
 
   @Test
@@ -77,22 +73,13 @@ class ExplainTest {
     Ottla stopped;
     try (Ottla kafka = Ottla.start()) {
       kafka.createTopic("earlier");
-      String cursor = EventCursor.of(kafka);
+      String cursor = TestStart.mark(kafka);
       kafka.createTopic("own");
       String report = kafka.failureReportAfter(cursor);
       assertTrue(report.contains("topic own"), report);
       assertFalse(report.contains("topic earlier"), report);
       stopped = kafka;
     }
-    assertEquals("", EventCursor.of(stopped));
-  }
-
-  @Test
-  @Timeout(60)
-  void leavesOutAnExplanationThatNeverEnds() throws Exception {
-    try (ServerSocket silent = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"))) {
-      ControlApi api = new ControlApi(new ControlConnection("http://127.0.0.1:" + silent.getLocalPort(), "", null));
-      assertTrue(FailureFindings.of(api).orElseThrow().contains("did not finish within 5 s"));
-    }
+    assertEquals("", TestStart.mark(stopped));
   }
 }

@@ -4,7 +4,7 @@ import dev.ottla.Ottla;
 import dev.ottla.ResetOptions;
 import dev.ottla.TopicSummary;
 import dev.ottla.internal.ClusterRecovery;
-import dev.ottla.internal.EventCursor;
+import dev.ottla.internal.TestStart;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -24,7 +24,8 @@ final class BrokerUse {
       lastingTopics.addAll(List.of(options.keepTopics()));
       broker.topics().forEach(topic -> lastingTopics.add(topic.name()));
     }
-    this.start = EventCursor.of(broker);
+    // A reset takes a mark by itself.
+    this.start = options.reset() ? "" : TestStart.mark(broker);
   }
 
   Ottla broker() {

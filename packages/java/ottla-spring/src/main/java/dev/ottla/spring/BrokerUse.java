@@ -6,7 +6,7 @@ import dev.ottla.Ottla;
 import dev.ottla.OttlaException;
 import dev.ottla.ResetOptions;
 import dev.ottla.internal.ClusterRecovery;
-import dev.ottla.internal.EventCursor;
+import dev.ottla.internal.TestStart;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
@@ -35,7 +35,8 @@ final class BrokerUse {
       // Topics are emptied and never deleted, because running listeners could skip records of a recreated topic.
       broker.reset(new ResetOptions().keepTopics(kept).schemas(annotation.resetSchemas()));
     }
-    this.start = EventCursor.of(broker);
+    // A reset takes a mark by itself.
+    this.start = resets ? "" : TestStart.mark(broker);
   }
 
   /** The failure is null if the test has passed. */

@@ -24,7 +24,7 @@ import org.springframework.test.context.aot.DisabledInAotMode;
  * <p>The property {@code ottla.schema.registry.url} holds the URL of the broker's schema registry. That URL is also the
  * default of {@code spring.kafka.properties.schema.registry.url}.
  *
- * <p>A failed test shows the broker's events and the faults that were never hit.
+ * <p>A failed test shows the broker's report of what has happened during the test.
  *
  * <p>Placeholders such as <code>${app.topic}</code> are resolved only in a Spring test.
  */

@@ -8,7 +8,6 @@ import com.github.dockerjava.api.command.InspectContainerResponse;
 import com.github.dockerjava.api.model.PortBinding;
 import dev.ottla.Ottla;
 import dev.ottla.OttlaException;
-import dev.ottla.internal.FailureFindings;
 import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -151,15 +150,14 @@ public final class OttlaContainer extends KafkaContainer implements TestLifecycl
     }
   }
 
-  /** Adds the broker's findings to a failure. Testcontainers does not report failed tests to a static container. */
+  /** Adds the broker's report to a failure. Testcontainers does not report failed tests to a static container. */
   @Override
   public void afterTest(TestDescription description, Optional<Throwable> failure) {
     Ottla started = broker;
     if (started != null && failure.isPresent()) {
-      FailureFindings.of(started).map(Exception::new).ifPresent(report -> {
-        report.setStackTrace(new StackTraceElement[0]);
-        failure.get().addSuppressed(report);
-      });
+      Exception report = new Exception(started.failureReportAfter(""));
+      report.setStackTrace(new StackTraceElement[0]);
+      failure.get().addSuppressed(report);
     }
   }
 

@@ -195,7 +195,8 @@ class ExtensionTest {
     Throwable failure = run(Failing.class).getFailures().get(0).getException();
     assertEquals("on purpose", failure.getMessage());
     String events = failure.getSuppressed()[0].getMessage();
-    assertTrue(events.matches("(?s).*topic-created: .*evidence.*never hit.*misspelled.*findings:.*crm.*"), events);
+    assertTrue(events.startsWith("Ottla's report:\nWritten since this test began: "), events);
+    assertTrue(events.matches("(?s).*crm.*misspelled.*never hit.*topic-created: .*evidence.*"), events);
   }
 
   @OttlaTest(config = "num.partitions")

@@ -74,7 +74,7 @@ class FailureTest {
       assertThat(failure).hasMessage("no invoice");
       assertThat(failure.getSuppressed()).hasSize(1);
       String report = failure.getSuppressed()[0].getMessage();
-      assertThat(report).containsSubsequence("topic-created", "during", "never hit", "misspelled");
+      assertThat(report).containsSubsequence("this test began", "misspelled", "never hit", "topic-created", "during");
       if (testClass != Plain.class) {
         assertThat(report).containsSubsequence("Rejected before this test", "segment.bytes", "emulate option to 3.9");
       }

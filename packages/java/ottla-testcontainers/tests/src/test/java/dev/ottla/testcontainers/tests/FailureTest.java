@@ -38,6 +38,6 @@ class FailureTest {
     Throwable failure = listener.getSummary().getFailures().get(0).getException();
     assertThat(failure).hasMessage("on purpose");
     assertThat(failure.getSuppressed()).hasSize(1);
-    assertThat(failure.getSuppressed()[0]).hasMessageContainingAll("Ottla's findings:", "Group \"crm\"");
+    assertThat(failure.getSuppressed()[0]).hasMessageContainingAll("Ottla's report:", "Group \"crm\"");
   }
 }

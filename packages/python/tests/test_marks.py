@@ -4,13 +4,13 @@ import threading
 import time
 from types import SimpleNamespace
 
-from ottla._report import event_cursor, mark_test_start
+from ottla._report import mark_test_start
 
 
 def test_a_broker_that_hangs_does_not_keep_a_test_from_starting():
     released = threading.Event()
     try:
-        assert event_cursor(SimpleNamespace(event_page=lambda **query: released.wait())) is None
+        assert mark_test_start(SimpleNamespace(mark=released.wait)).startswith("t")
     finally:
         released.set()
 
