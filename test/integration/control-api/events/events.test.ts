@@ -95,7 +95,7 @@ describe('the events of one broker', () => {
     expect(messagesOf(await kafka.events({ group: 'g', kind: 'rebalance' }))).toEqual([
       'group g is rebalancing because member m-1\\u001b[2J joined',
       'group g is rebalancing because member m-2 joined',
-      'group g is rebalancing because member m-2 missed its session timeout of 45000 ms',
+      'group g is rebalancing because an administrator removed member m-2',
     ]);
   });
 

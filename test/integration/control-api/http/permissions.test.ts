@@ -195,7 +195,8 @@ describe('the documented permissions', () => {
     expect(status === undefined ? [200, 201, 204] : [status], response.text).toContain(response.status);
     expect(response.json?.code).not.toBe('OTTLA_NOT_AUTHORIZED');
     const nothing = { topics: [], producers: [], groups: [], readers: [], problems: [] };
-    if (needed.length === 0)
+    if (route === 'GET /report') expect(response.json.text).not.toMatch(/orders|billing/);
+    else if (needed.length === 0)
       expect(response.json).toEqual(route === 'GET /overview' ? expect.objectContaining(nothing) : []);
   });
 
