@@ -26,7 +26,7 @@ export interface SinceMark extends Mark {
 
 class Period {
   readonly mark: Mark;
-  readonly hasOffsets: boolean;
+  hasOffsets: boolean;
   readonly topics = new Map<string, number>();
   hasAllTopics = true;
   /** The offsets that changed before the next mark, with their values at this one. */
@@ -62,6 +62,7 @@ export class Marks {
     this.#current.count(topic, 0);
   }
 
+  /** A mark of the kind `start` replaces the broker's start and all other marks. */
   take(mark: Mark, offsets: CommittedOffsets | null): void {
     const earlier = this.#latestOffsets;
     if (offsets !== null) {
@@ -70,8 +71,13 @@ export class Marks {
       this.#latestOffsets = offsets;
     }
     this.#current = new Period(mark, offsets !== null);
-    // The counts since the start stay complete, because its period takes over the oldest one.
-    if (this.#periods.push(this.#current) > MARKS_MAX) this.#periods[0]!.add(this.#periods.splice(1, 1)[0]!);
+    if (mark.kind === 'start') this.#periods.length = 0;
+    if (this.#periods.push(this.#current) <= MARKS_MAX) return;
+
+    // The counts since the start stay complete, because its period takes over the oldest one. Its offsets are lost.
+    const start = this.#periods[0]!;
+    start.add(this.#periods.splice(1, 1)[0]!);
+    start.hasOffsets = false;
   }
 
   /** Uses the latest mark that matches, or else the start. */

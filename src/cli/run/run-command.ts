@@ -8,6 +8,7 @@ import { refusalText } from '../../local/start/refusals.ts';
 import { parseCursor } from '../../toolkit/control-api/events/cursor.ts';
 import { eventList } from '../../toolkit/control-api/events/event-list.ts';
 import { isProblem } from '../../toolkit/control-api/events/severity.ts';
+import { mark } from '../../toolkit/control-api/report/marks.ts';
 import { reportLines } from '../../toolkit/control-api/report/report.ts';
 import { inSession } from '../../toolkit/control-api/session.ts';
 import type { ReportMark } from '../../toolkit/public/explain.ts';
@@ -48,8 +49,8 @@ export async function runWithBroker(command: RunCommand): Promise<never> {
   if (httpUrl !== null && (command.printsConsole || isatty(STDERR))) report(`console at ${httpUrl}`);
   else if (command.printsConsole) report(NO_CONSOLE);
 
-  // The seeds are in place by now, so they do not count as written.
-  const start = await backend('mark', {});
+  // The seeds are in place by now, so they do not count as written. The command may run many tests with their own marks.
+  const start = await inSession({ cluster: managed.links(), caller: 'owner' }, (session) => mark(session, 'start'));
   isRunning = true;
   const running = runInForeground(command.words, environment);
   prepareForLoad(managed.links().home.config);

@@ -68,12 +68,12 @@ export function newMarkId({ random }: Pick<Session, 'random'>): string {
 }
 
 /** The cursor has no position for a broker that is late, so its counts are unknown, and its events begin at the time. */
-export async function mark(session: Session): Promise<ReportMark> {
+export async function mark(session: Session, kind: 'test' | 'start' = 'test'): Promise<ReportMark> {
   const { cluster, clock } = session;
   const markId = newMarkId(session);
   const cursor: Cursor = { positions: new Map(), sinceMs: clock.nowMs(), markId };
   const calls = cluster.memberIds().map(async (nodeId) => {
-    const position = await cluster.call(nodeId, markNode, { id: markId, kind: 'test' }).catch(nullIfRefused);
+    const position = await cluster.call(nodeId, markNode, { id: markId, kind }).catch(nullIfRefused);
     if (position !== null) cursor.positions.set(nodeId, position);
   });
   await Promise.race([Promise.all(calls), pause(session, MARK_TIMEOUT_MS)]);
@@ -98,7 +98,7 @@ export async function periodOf({ cluster }: Session, choice: MarkChoice, timeout
     topics.set(name, (topics.get(name) ?? 0) + count);
 
   return {
-    kind: cursor === undefined ? (responses[0]?.kind ?? 'start') : 'test',
+    kind: responses.find((each) => each.id === id)?.kind ?? (cursor === undefined ? 'start' : 'test'),
     timeMs: cursor?.sinceMs ?? responses.findLast((each) => each.id === id)?.timeMs ?? 0,
     topics,
     unknownBrokers: nodeIds.filter((_, index) => !marked[index]?.hasAllTopics),
