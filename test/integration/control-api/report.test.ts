@@ -1,6 +1,7 @@
 // The report of a failure, with real consumers.
 import { Kafka, logLevel } from 'kafkajs';
 import { describe, expect, onTestFinished, test } from 'vitest';
+import { partitionForKey } from '../../../src/coordinator/partition-for-key.ts';
 import { connect } from '../../../src/index.ts';
 import { startTestkit } from '../../support/clusters/front-ends.ts';
 import { clientOf } from './reset/clients.ts';
@@ -158,4 +159,21 @@ test("a failed assertion shows a record as text, and a wait's error has the call
   const waiting = async () => void (await kafka.records('payments', { atLeast: 1, timeoutMs: 1 }));
   const { stack } = await waiting().catch((error) => error);
   expect(stack.split('\n    at ').slice(1, 3).join()).toContain('report.test.ts');
+});
+
+test('a paused broker hides neither the groups of the others nor their offsets', async () => {
+  const kafka = await startTestkit('cluster', { topics: [{ name: 'orders', partitions: 3, replicas: 1 }] });
+  await startService(kafka);
+  await kafka.produce('orders', [{ value: 'order', partition: 0 }]);
+  await kafka.waitFor({ group: 'billing', lag: 0, timeoutMs: 60_000 });
+  const { partitions } = await kafka.topic('__consumer_offsets');
+  const coordinator = partitions[partitionForKey('billing', partitions.length)].leader;
+  const paused = coordinator === 3 ? 2 : 3;
+  await kafka.pause(paused);
+  const [, ...groups] = await linesOf(kafka, { factsOnly: true });
+  await kafka.recover();
+  expect(groups).toEqual([
+    expect.stringMatching(/^Group "billing": 1 member; .*orders-0 committed 1, lag /),
+    `The groups of broker ${paused} could not be read.`,
+  ]);
 });

@@ -1,17 +1,20 @@
 /** Words what the brokers have counted since a mark: the records of each topic, and the offsets of the active groups. */
 import { counted, quoted } from '../../../base/phrases.ts';
 import { isInternalTopic } from '../../../base/topic-name.ts';
-import { lagOf } from '../../client/admin/lag.ts';
-import { listGroups } from '../../client/admin/list-groups.ts';
+import { lagOf, progressOf } from '../../client/admin/lag.ts';
+import { listGroupsWithCoordinators } from '../../client/admin/list-groups.ts';
 import { type FoundGroup, findGroup } from '../../client/admin/membership.ts';
 import { listed, partitionName } from '../../client/admin/phrases.ts';
 import type { GroupPartition } from '../../public/groups.ts';
+import { nullIfRefused } from '../broker-insight.ts';
 import type { Session } from '../session.ts';
 import type { Period } from './marks.ts';
 
 const CHANGED_TOPICS_MAX = 30;
 const UNCHANGED_TOPICS_MAX = 8;
 const GROUPS_MAX = 8;
+
+type PartitionFacts = Pick<GroupPartition, 'topic' | 'partition' | 'committedOffset' | 'lag'>;
 
 /** `start` completes "Written since". */
 export function topicsLine({ cluster, permissions }: Session, period: Period, start: string): string {
@@ -53,25 +56,37 @@ function limited(items: readonly string[], countMax: number, others: string): re
 /** The requests are sent by `owner`, so that a report causes no denials. */
 export async function groupLines(caller: Session, { client }: Session, period: Period): Promise<string[]> {
   const permissions = caller.permissions();
-  const active = (await listGroups(client))
+  const unreachable: number[] = [];
+  const active = (await listGroupsWithCoordinators(client, (nodeId) => unreachable.push(nodeId)))
+    .map(({ summary }) => summary)
     .filter(({ id, state }) => state !== 'Empty' || period.usedGroups.has(id))
     .filter(({ id }) => permissions.allowsSilently('DESCRIBE', 'GROUP', id))
-    .sort((a, b) => Number(a.state === 'Empty') - Number(b.state === 'Empty'));
+    .sort((a, b) => Number(a.state === 'Empty') - Number(b.state === 'Empty') || (a.id < b.id ? -1 : 1));
 
   const lineOf = async (group: FoundGroup): Promise<string> => {
-    const { partitions } = await lagOf(group);
+    const partitions = await partitionsOf(group);
     const visible = partitions.filter(({ topic }) => permissions.allowsSilently('DESCRIBE', 'TOPIC', topic));
     const members = group.members.length === 0 ? 'no members' : counted(group.members.length, 'member');
-    return [`Group ${quoted(group.id)}: ${members}`, progressOf(group, visible, period)].filter(Boolean).join('; ');
+    return [`Group ${quoted(group.id)}: ${members}`, offsetsText(group, visible, period)].filter(Boolean).join('; ');
   };
   const groups = await Promise.all(active.slice(0, GROUPS_MAX).map(({ id }) => findGroup(client, id)));
   const lines = await Promise.all(groups.filter((group) => group !== null).map(lineOf));
   const othersCount = active.length - GROUPS_MAX;
-  return othersCount > 0 ? [...lines, `This leaves out ${counted(othersCount, 'more active group')}.`] : lines;
+  if (othersCount > 0) lines.push(`This leaves out ${counted(othersCount, 'more active group')}.`);
+  if (unreachable.length > 0) lines.push(`The groups of broker ${unreachable.sort().join(' and ')} could not be read.`);
+  return lines;
+}
+
+/** The lag needs every partition's leader, but the offsets need only the coordinator. */
+async function partitionsOf(group: FoundGroup): Promise<PartitionFacts[]> {
+  const measured = await lagOf(group).catch(nullIfRefused);
+  if (measured !== null) return measured.partitions;
+  const known = (await progressOf(group)).filter(({ error }) => error === undefined);
+  return known.map(({ topic, partition, offset }) => ({ topic, partition, committedOffset: offset, lag: null }));
 }
 
 /** The partitions with the largest lag come first, and then those whose offset has changed. */
-function progressOf({ id, type }: FoundGroup, partitions: readonly GroupPartition[], { offsets }: Period): string {
+function offsetsText({ id, type }: FoundGroup, partitions: readonly PartitionFacts[], { offsets }: Period): string {
   const all = partitions.map((each) => {
     const name = partitionName(each);
     const earlier =
