@@ -177,3 +177,11 @@ test('a paused broker hides neither the groups of the others nor their offsets',
     `The groups of broker ${paused} could not be read.`,
   ]);
 });
+
+test('counts that begin before the start of the test say so', async () => {
+  const kafka = await startTestkit('broker', { topics });
+  await kafka.reset();
+  await kafka.produce('orders', [{ value: 'of an earlier test' }]);
+  for (const options of [{ after: `t${Date.now()}` }, { since: Date.now() }])
+    expect((await linesOf(kafka, options))[0]).toMatch(/^Written since the last reset: orders \+1,/);
+});

@@ -45,7 +45,9 @@ export async function latestFacts(session: Session, limitMs: number): Promise<st
 export async function reportLines(session: Session, cursor: Cursor, start?: string): Promise<string[]> {
   const choice = cursor.markId === undefined ? ({ kinds: ['reset'] } as const) : { cursor };
   const period = await periodOf(session, choice, LIMIT_MS * BROKER_SHARE);
-  const scope = { period, start: start ?? startOf(period), limitMs: LIMIT_MS };
+  // A cursor without a mark shows that the test began after the reset.
+  const beganLater = period.kind === 'reset' && (cursor.sinceMs > 0 || cursor.positions.size > 0);
+  const scope = { period, start: start ?? (beganLater ? 'the last reset' : startOf(period)), limitMs: LIMIT_MS };
   const parts = await Promise.all([
     factLines(session, scope),
     explanationLines(session, scope),
