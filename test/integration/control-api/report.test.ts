@@ -185,3 +185,16 @@ test('counts that begin before the start of the test say so', async () => {
   for (const options of [{ after: `t${Date.now()}` }, { since: Date.now() }])
     expect((await linesOf(kafka, options))[0]).toMatch(/^Written since the last reset: orders \+1,/);
 });
+
+test('the finding about a denied producer names its client', async () => {
+  let isRestricted = false;
+  const authorizer = ({ resourceType }) => !isRestricted || resourceType !== 'TOPIC';
+  const kafka = await startTestkit('broker', { topics, authorizer });
+  isRestricted = true;
+  const producer = kafkajs(kafka).producer();
+  onTestFinished(() => producer.disconnect());
+  await producer.connect();
+  await expect(producer.send({ topic: 'orders', messages: [{ value: 'a' }] })).rejects.toThrow('Not authorized');
+  const { problems } = await kafka.overview();
+  expect(problems).toMatchObject([{ cause: 'access-denied', message: expect.stringContaining('client "billing"') }]);
+});

@@ -2,6 +2,7 @@
 
 import { suggestionOf } from '../../../base/event-text.ts';
 import { groupedBy } from '../../../base/grouped-by.ts';
+import { quoted } from '../../../base/phrases.ts';
 import { CLUSTER_RESOURCE_NAME } from '../../../security/authorization/acl-types.ts';
 import { type Remedy, remedyWith } from '../../client/admin/finding-text.ts';
 import type { EventKind, KafkaEvent } from '../../public/events.ts';
@@ -111,10 +112,13 @@ export function findingOf(event: KafkaEvent, isOfConsumer = false): Finding {
   const { group, topic } = event;
   const cause = causeOf(event.kind);
   const sentence = suggestionOf(event)?.summary ?? event.message;
+  // A denial's own text names only the principal, which several clients may share.
+  const client =
+    event.kind === 'access-denied' && event.clientId ? ` The request came from client ${quoted(event.clientId)}.` : '';
   return {
     cause,
     problem: cause !== 'fault-hit' && !isOfProducer(event),
-    message: `${sentence.charAt(0).toUpperCase()}${sentence.slice(1).replace(/\.$/, '')}.`,
+    message: `${sentence.charAt(0).toUpperCase()}${sentence.slice(1).replace(/\.$/, '')}.${client}`,
     ...remedyFor(event, isOfConsumer),
     ...(group !== undefined && { group }),
     ...(topic !== undefined && { topic }),
