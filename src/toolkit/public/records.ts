@@ -122,13 +122,17 @@ export class KafkaRecord implements RecordData {
     return this.value?.toString() ?? null;
   }
 
-  /** Test runners print this in a failed assertion, in which a Buffer would take one line for each byte. */
-  toJSON(): object {
+  /**
+   * Test runners print this in a failed assertion, in which a Buffer would take one line for each byte. Only `JSON.stringify`
+   * passes `name`, and gets the bytes, so that its result can be produced again.
+   */
+  toJSON(name?: string): object {
+    if (name !== undefined) return { ...this };
     const textOf = (bytes: Bytes | null): unknown => {
       const text = bytes?.toString() ?? null;
       return text?.includes('\uFFFD') ? { base64: bytes!.toString('base64') } : text;
     };
-    const rawHeaders = this.rawHeaders.map(([name, value]) => [name, textOf(value)]);
+    const rawHeaders = this.rawHeaders.map(([header, value]) => [header, textOf(value)]);
     return { ...this, key: textOf(this.key), value: textOf(this.value), rawHeaders };
   }
 

@@ -19,14 +19,15 @@ async function withCluster(action) {
 }
 
 // The connection stays open, as does that of a killed process while the broker holds one of its requests.
-test('a member that the check has removed missed no timeout, unlike one that expired', () =>
+test('a member that the check or an administrator has removed missed no timeout', () =>
   withCluster(async (cluster, client) => {
     for (const group of ['killed', 'expired']) await joinConsumerGroup(client, group, `of-${group}`);
     await cluster.removeKilledMember({ group: 'killed', memberId: 'of-killed' });
     await cluster.backend('expireMember', { group: 'expired', memberId: 'of-expired' });
 
     const { findings } = await cluster.explain([]);
-    expect(findings.filter(({ cause }) => cause === 'slow-handler')).toMatchObject([{ group: 'expired' }]);
+    expect(findings.map(({ group }) => group)).toEqual(expect.arrayContaining(['killed', 'expired']));
+    expect(findings.filter(({ cause }) => cause === 'slow-handler')).toEqual([]);
   }));
 
 test('the findings do not quote an event that the check has listed', () =>

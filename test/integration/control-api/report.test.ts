@@ -153,7 +153,7 @@ test('a report names the unhit faults, and only what its caller may describe', a
 test("a failed assertion shows a record as text, and a wait's error has the caller's line", async () => {
   const kafka = await startTestkit('broker', { topics });
   await kafka.produce('orders', [{ key: Buffer.of(0xff), value: '{"total":12}', headers: { trace: 'a' } }]);
-  expect(JSON.parse(JSON.stringify(await kafka.records('orders')))).toMatchObject([
+  expect((await kafka.records('orders')).map((record) => record.toJSON())).toMatchObject([
     { key: { base64: '/w==' }, value: '{"total":12}', rawHeaders: [['trace', 'a']] },
   ]);
   const waiting = async () => void (await kafka.records('payments', { atLeast: 1, timeoutMs: 1 }));

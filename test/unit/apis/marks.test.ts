@@ -1,15 +1,15 @@
-import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { MARKS_MAX, Marks, TOPICS_PER_PERIOD_MAX } from '../../../src/apis/evidence/marks.ts';
+import { fc } from '../../support/seeded-check.ts';
 
 const take = (marks: Marks, id: number, offsets = new Map()) =>
   marks.take({ id: String(id), kind: 'test', timeMs: id }, offsets);
 const since = (marks: Marks, id: number) => marks.since((mark) => mark.id === String(id));
 
-test('every mark keeps its offsets, and counts what follows it', () => {
+test('every mark keeps its offsets, and counts what follows it', async () => {
   const offsets = fc.array(fc.tuple(fc.constantFrom('a', 'b', 'c'), fc.nat(2))).map((entries) => new Map(entries));
   const steps = fc.array(fc.record({ offsets: fc.option(offsets), count: fc.nat(5) }));
-  fc.assert(
+  await fc.assert(
     fc.property(steps, (all) => {
       const marks = new Marks();
       for (const [id, step] of all.entries()) {
@@ -22,7 +22,6 @@ test('every mark keeps its offsets, and counts what follows it', () => {
         expect(found.topics).toEqual([['orders', all.slice(id).reduce((sum, { count }) => sum + count, 0)]]);
       }
     }),
-    { seed: 1 },
   );
 });
 

@@ -11,6 +11,7 @@ import type { PollTimeoutError } from './polling.ts';
 import { lateReportLine, type Reported, relevantFindings, reportLinesOf } from './report-lines.ts';
 
 const LIMIT_MS = 3000;
+export const LATE = Symbol('late');
 
 export interface Explainer {
   readonly timer: Timer;
@@ -57,7 +58,8 @@ export async function explainedTimeout(
   // Any group may be the one that should have written the records, but none explains a missing topic or leader.
   const isExplained = (group ?? filter ?? atLeast) !== undefined;
   const [facts = [], explanation] = await Promise.all([
-    explainer.facts().catch(() => undefined),
+    // The broker limits each part of the facts, so this longer limit applies only if it does not respond at all.
+    within(explainer.timer, 2 * (explainer.limitMs ?? LIMIT_MS), explainer.facts).catch(() => undefined),
     isExplained ? attempt(explainer, group === undefined ? {} : { group }) : { findings: [] },
   ]);
   const { findings } = explanation;
@@ -78,14 +80,27 @@ async function attempt(
   { timer, limitMs = LIMIT_MS, namesShortcuts = false, explain }: Explainer,
   options: ExplainOptions,
 ): Promise<Reported & { isLate?: boolean }> {
-  const expired = new AbortController();
-  const expiry = timer.schedule(limitMs, () => expired.abort());
   try {
-    const explanation = await unlessAborted(explain({ ...options, relevant: true }, expired.signal), expired.signal);
+    const explanation = await within(timer, limitMs, (signal) => explain({ ...options, relevant: true }, signal));
     const findings = relevantFindings(explanation?.findings ?? []);
     return { ...explanation, findings, ...(!namesShortcuts && { emptyAutoCreatedTopics: [] }) };
-  } catch {
-    return { findings: [], isLate: expired.signal.aborted };
+  } catch (error) {
+    return { findings: [], isLate: error === LATE };
+  }
+}
+
+/** Rejects with LATE after the time limit, even if the action ignores its signal. */
+export async function within<T>(
+  timer: Timer,
+  limitMs: number,
+  action: (signal: AbortSignal) => Promise<T>,
+): Promise<T> {
+  const expired = new AbortController();
+  const expiry = timer.schedule(limitMs, () => expired.abort(LATE));
+  try {
+    return await unlessAborted(action(expired.signal), expired.signal);
+  } catch (error) {
+    throw expired.signal.aborted ? LATE : error;
   } finally {
     expiry.cancel();
   }

@@ -1,9 +1,8 @@
 /** Composes the report of a failure for every front end. A part that fails or is late never hides another. */
-import { unlessAborted } from '../../../base/abortable-waits.ts';
 import { printable } from '../../../base/printable.ts';
 import { render } from '../../../base/suggestion.ts';
 import { CLUSTER_RESOURCE_NAME } from '../../../security/authorization/acl-types.ts';
-import { findingLines } from '../../client/admin/failure-findings.ts';
+import { findingLines, LATE, within } from '../../client/admin/failure-findings.ts';
 import { lineOf } from '../../client/admin/finding-text.ts';
 import { TestkitError } from '../../public/errors.ts';
 import type { Report, ReportOptions } from '../../public/explain.ts';
@@ -111,16 +110,12 @@ async function part(
   limitMs: number,
   linesOf: (session: Session) => Promise<string[]>,
 ): Promise<string[]> {
-  const expired = new AbortController();
-  const expiry = timer.schedule(limitMs, () => expired.abort());
   try {
-    return await unlessAborted(inSession({ cluster, caller, signal: expired.signal }, linesOf), expired.signal);
+    return await within(timer, limitMs, (signal) => inSession({ cluster, caller, signal }, linesOf));
   } catch (error) {
-    if (expired.signal.aborted) return [`${subject} could not be read in time.`];
+    if (error === LATE) return [`${subject} could not be read in time.`];
     if (!(error instanceof TestkitError)) throw error;
     // The error's message may name a topic that the caller may not describe.
     return [`${subject} could not be read (${error.kafkaError ?? error.code}).`];
-  } finally {
-    expiry.cancel();
   }
 }

@@ -44,17 +44,19 @@ test('without the HTTP API, explain names the flag, and wait reports only its ti
   }
 });
 
-test('a wait that times out has the findings after its first line', async () => {
+test('a wait that times out has the facts and the findings after its first line', async () => {
   const { kafka, cli } = await start(['billing', 'crm']);
   for (const each of [kafka, await connect(kafka.bootstrapServers)]) {
     await eventually(() => failureOf(each, { group: 'crm', lag: 0 })).toMatch(
-      /^OTTLA_TIMEOUT Timed out after 0 ms .* with no members\.\nProblem: Group "crm".*$/,
+      /^OTTLA_TIMEOUT Timed out after 0 ms .* with no members\.\nWritten since .*: orders \+2\nProblem: Group "crm".*$/,
     );
-    await eventually(() => failureOf(each, { topic: 'orders', atLeast: 3 })).toMatch(/Waited.*\n.*billing.*\n.*crm/);
-    expect(await failureOf(each, { topic: 'absent' })).not.toContain('\n');
+    await eventually(() => failureOf(each, { topic: 'orders', atLeast: 3 })).toMatch(
+      /Waited.*\nWritten.*\n.*billing.*\n.*crm/,
+    );
+    expect(await failureOf(each, { topic: 'absent' })).toMatch(/\nWritten since [^\n]*$/);
   }
   const wait = 'wait --group crm --lag 0 --timeout 0.1';
-  const explained = expect.stringMatching(/Timed out after 100ms .*\nProblem: Group "crm"/);
+  const explained = expect.stringMatching(/Timed out after 100ms .*\nWritten.*\nProblem: Group "crm"/);
   await eventually(() => cli(wait)).toMatchObject({ exitCode: 4, stderr: explained });
   await eventually(async () => JSON.parse((await cli(`${wait} --json`)).stderr)).toMatchObject({
     error: { code: 'OTTLA_TIMEOUT', message: explained },
@@ -62,8 +64,12 @@ test('a wait that times out has the findings after its first line', async () => 
 });
 
 test.each([
-  ['is not blamed for a skipped backlog', false, /\(client "kafkajs"\)\.\nNote: .*skipped 2 earlier records/],
-  ['is mentioned if the group has only to commit', true, /every 5 seconds by default\.\nNote: /],
+  [
+    'is not blamed for a skipped backlog',
+    false,
+    /\(client "kafkajs"\)\.\nWritten.*\nGroup.*\nNote: .*skipped 2 earlier records/,
+  ],
+  ['is mentioned if the group has only to commit', true, /every 5 seconds by default\.\nWritten.*\nGroup.*\nNote: /],
 ])('the commit interval %s', async (_, fromBeginning, message) => {
   const { kafka } = await start([]);
   const client = new kafkajs.Kafka({ brokers: [kafka.bootstrapServers], logLevel: kafkajs.logLevel.NOTHING });
@@ -79,5 +85,7 @@ test.each([
   ['never ends', () => new Promise<never>(() => undefined)],
 ])('an explanation that %s leaves the timeout unchanged', async (_, explain) => {
   const timeout = new TestkitError('OTTLA_TIMEOUT', 'Timed out.');
-  expect(await explainedTimeout({ timer: systemTimer, limitMs: 1, explain }, { group: 'crm' }, timeout)).toBe(timeout);
+  expect(
+    await explainedTimeout({ timer: systemTimer, limitMs: 1, explain, facts: explain }, { group: 'crm' }, timeout),
+  ).toBe(timeout);
 });

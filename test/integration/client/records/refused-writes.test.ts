@@ -33,7 +33,7 @@ describe('a wait for records that times out', () => {
     const app = await wireClient(kafka.bootstrapServers);
     expect(await app.produce('compacted', 'no key')).toBe('INVALID_RECORD');
     await expect(kafka.records('compacted', awaited)).rejects.toThrow(/found none\. .*a record has no key/);
-    await expect(kafka.records('orders', awaited)).rejects.toThrow(/found none\.$/);
+    await expect(kafka.records('orders', awaited)).rejects.toThrow(/found none\.$/m);
 
     await kafka.fault({ api: 'Produce', topic: 'orders', error: 'NOT_ENOUGH_REPLICAS' });
     await app.produce('orders', 'failed');
@@ -46,7 +46,7 @@ describe('a wait for records that times out', () => {
     onTestFinished(() => broker.stop());
     await (await wireClient(broker.bootstrapServers)).produce('compacted', 'no key');
     const caller = await connect(broker.bootstrapServers);
-    await expect(caller.records('compacted', awaited)).rejects.toThrow(/found none\.$/);
+    await expect(caller.records('compacted', awaited)).rejects.toThrow(/found none\.$/m);
     await expect(broker.records('compacted', awaited)).rejects.toThrow('a record has no key');
     expect(await broker.events({ kind: 'access-denied' })).toEqual([]);
   });

@@ -62,12 +62,13 @@ it('does not blame session.timeout.ms for the fixed limit on a first JoinGroup',
 });
 
 it("names the group's own session timeout if it has one", async () => {
-  const { kafka, client } = await start();
-  await client.setConfigs('group', 'g', { 'consumer.session.timeout.ms': '50000' });
-  for (const memberId of ['a', 'b']) await joinConsumerGroup(client, 'g', memberId);
-  await kafka.expireMember('g', 'b');
-  const expected = { setting: 'consumer.session.timeout.ms', details: { limit: 50_000 } };
-  expect(await kafka.events({ group: 'g', limit: 2 })).toMatchObject([expected, expected]);
+  const sessions = { 'group.consumer.min.session.timeout.ms': 100, 'group.consumer.min.heartbeat.interval.ms': 10 };
+  const { kafka, client } = await start({ config: sessions });
+  await kafka.setGroupConfigs('g', { 'consumer.session.timeout.ms': 500, 'consumer.heartbeat.interval.ms': 100 });
+  await joinConsumerGroup(client, 'g', 'a');
+  expect(await kafka.events({ group: 'g', kind: 'member-timed-out', waitMs: 60_000 })).toMatchObject([
+    { setting: 'consumer.session.timeout.ms', details: { limit: 500 } },
+  ]);
 });
 
 it('does not blame unclean.leader.election.enable for an election that an administrator forced', () => {

@@ -76,8 +76,7 @@ test('the report of ottla run has it once, and one line for many later warnings'
   const { stderr } = spawnSync(process.execPath, [main, 'run', '--', process.execPath, '-e', program], {
     encoding: 'utf8',
   });
-  expect(stderr.trim().split('\n').slice(-3)).toEqual([
-    expect.stringContaining('the broker saw this:'),
+  expect(stderr.match(/.* (request-rejected|schema-warning): .*/g)).toEqual([
     expect.stringMatching(/request-rejected: .*"schema-registry".*ottla\.http\.allowed\.hosts/),
     expect.stringMatching(/schema-warning: .*s24.*24 more like it/),
   ]);

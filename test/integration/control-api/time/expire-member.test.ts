@@ -26,7 +26,7 @@ describe('expireMember', () => {
 
     expect(await memberIds('billing')).not.toContain(memberId);
     const [event] = await broker.events({ group: 'billing', kind: 'member-timed-out' });
-    expect(event?.message).toContain('session timeout');
+    expect(event?.message).toContain('an administrator removed');
     await broker.waitFor({ group: 'billing', members: 1, timeoutMs: 60_000 });
   });
 
