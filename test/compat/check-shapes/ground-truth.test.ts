@@ -90,13 +90,16 @@ async function harmfulFaults([program, ...args]: Command, { shape, form, faults 
   }
 
   async function isBlockedByPoison(): Promise<boolean> {
+    let seenLength = output().length;
     await kafka.produce('orders', [{ key: nextId(), value: 'not JSON' }]);
     const id = nextId();
     await order(id);
     // The second process shows that a restart does not help.
     for (let processes = 0; processes < 2; processes++) {
-      await runUntil(async () => /SyntaxError|JSONDecodeError/.test(service.output()) || hasArrived(id));
+      // A process that fails at once has been replaced by the time of a poll.
+      await runUntil(async () => /SyntaxError|JSONDecodeError/.test(output().slice(seenLength)) || hasArrived(id));
       await service.stop('SIGKILL');
+      seenLength = output().length;
     }
     return !(await hasArrived(id));
   }
