@@ -21,6 +21,7 @@ export class Read {
   readonly topicId: string;
   readonly partition: number;
   readonly firstMs: number;
+  firstOffset = -1;
   lastMs = 0;
   /** The latest fetch was at this offset. It may have waited for `waitMs`, unless it returned records. */
   offset = -1;
@@ -130,6 +131,7 @@ export class FetchNotes {
           read.latestMs = context.receivedAtMs;
         }
       }
+      if (read.firstOffset < 0) read.firstOffset = fetchOffset;
       read.offset = fetchOffset;
       read.lastMs = context.receivedAtMs;
       read.waitMs = request.maxWaitMs;
@@ -173,7 +175,7 @@ function forgetEarlierFetches(read: Read): void {
   const { hasRecords, deliveredEndOffset, deliveredMs } = read;
   const { lastMs, offset, waitMs, isWaiting, minBytes, isReadCommitted, fetchedLikeKafkaGo } = read;
   const latestFetch = { lastMs, offset, waitMs, isWaiting, minBytes, isReadCommitted, fetchedLikeKafkaGo };
-  Object.assign(read, new Read(read), latestFetch);
+  Object.assign(read, new Read(read), latestFetch, { firstOffset: read.firstOffset });
   if (hasRecords) noteDelivery(read, deliveredEndOffset, deliveredMs);
 }
 

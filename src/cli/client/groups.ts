@@ -149,7 +149,7 @@ async function list({ session, output }: Context): Promise<void> {
 /** A pipe gets only the partitions, so that all its lines have the same columns. */
 function description(group: GroupDetails, output: Output): string[] {
   if (!output.isTerminal) return partitionLines(group, output);
-  const { id, type, state, lag, members } = group;
+  const { id, type, state, members } = group;
   const columns = ['MEMBER', 'CLIENT', 'HOST', 'ASSIGNMENT', ...(type === 'streams' ? ['ACTIVE', 'STANDBY'] : [])];
   const rows = members.map(({ memberId, clientId, host, assignment, tasks }) => [
     memberId,
@@ -159,12 +159,17 @@ function description(group: GroupDetails, output: Output): string[] {
     ...(tasks === undefined ? [] : [tasks.active.join(','), tasks.standby.join(',')]),
   ]);
   return [
-    ...table(Object.entries({ group: id, type, state, lag: String(lag) }), ''),
+    ...table(Object.entries({ group: id, type, state, lag: lagText(group) }), ''),
     '',
     ...output.table({ columns, rows }, 'The group has no members.'),
     '',
     ...partitionLines(group, output),
   ];
+}
+
+function lagText({ partitions, lag }: GroupDetails): string {
+  if (partitions.every((each) => each.lag !== null)) return String(lag);
+  return lag === 0 ? 'unknown' : `at least ${lag}`;
 }
 
 function partitionLines(

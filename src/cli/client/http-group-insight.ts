@@ -44,6 +44,16 @@ export function httpGroupInsight(http: Backend, isOttla: () => Promise<boolean>)
       return (await partitionsOf(id))?.some(startsEarlier) === true;
     },
 
+    async groupStarts(groupIds) {
+      const startsOf = async (group: string): Promise<[string, Map<string, number>]> => {
+        const starts = ((await partitionsOf(group)) ?? []).flatMap(({ endOffset, lag, ...each }): [string, number][] =>
+          endOffset === null || lag === null ? [] : [[partitionName(each), endOffset - lag]],
+        );
+        return [group, new Map(starts)];
+      };
+      return new Map(await Promise.all(groupIds.map(startsOf)));
+    },
+
     wasDeleted: (group) => isMet({ group, members: 0 }),
     isMet,
     fullDisk: async () => null,

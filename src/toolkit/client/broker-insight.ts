@@ -11,6 +11,9 @@ export interface Redirect {
   readonly endOffset: number;
 }
 
+/** For each group, the offsets at which it was seen to start, by partition name. */
+export type GroupStarts = ReadonlyMap<string, ReadonlyMap<string, number>>;
+
 /**
  * What a client can learn from Ottla beyond the Kafka protocol. Apache Kafka offers none of it, so every user of this
  * interface must also work without it.
@@ -29,6 +32,7 @@ export interface BrokerInsight {
     group: { readonly id: string; readonly type: string; readonly coordinator: number },
     next: readonly (TopicPartition & { readonly offset: number })[],
   ): Promise<boolean>;
+  groupStarts(groupIds: readonly string[]): Promise<GroupStarts>;
   /** Whether the group is missing because it has been deleted. */
   wasDeleted(groupId: string): Promise<boolean>;
   /** Only the CLI has this, because its `groupTopics` lacks the unsubscribed topics. The broker checks the condition once. */

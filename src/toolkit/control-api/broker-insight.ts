@@ -12,6 +12,7 @@ import { readHistory, readTransactionEnds } from './delivery/history.ts';
 import { readEvents } from './events/node-events.ts';
 import { fullDiskFault } from './faults/broker-faults.ts';
 import { groupInsight, groupNodeOperations } from './group-insight.ts';
+import { groupStarts, readStarts } from './group-starts.ts';
 import {
   type Caller,
   type ClusterLinks,
@@ -35,6 +36,7 @@ const resetOffsets: NodeOperation<string, [partition: number, offset: number][]>
 export const insightNodeOperations = (): NodeOperations => [
   resetOffsets,
   ...groupNodeOperations(),
+  readStarts,
   fullDiskFault,
   readHistory,
   readTransactionEnds,
@@ -52,6 +54,7 @@ export function brokerInsight(cluster: ClusterLinks, caller: Caller): BrokerInsi
 
   return {
     ...groupInsight({ ask, askAll: (operation, args) => askAll(cluster, operation, args), home: () => cluster.home }),
+    groupStarts: (ids) => groupStarts({ askAll: (operation, args) => askAll(cluster, operation, args) }, ids),
     async fullDisk(nodeId) {
       const id = await ask(nodeId, fullDiskFault, null);
       return id === null

@@ -51,6 +51,8 @@ export interface GroupPartition {
   /**
    * The number of offsets from the next record that the group has to process to the end. It is 0 if only transaction
    * markers and aborted records are left. A share group's lag leaves out accepted, rejected and archived records.
+   * Without a commit, it counts from where the group started. If the broker has not seen that, it is `null` while the
+   * group has members, and otherwise counts from the log's start.
    */
   readonly lag: number | null;
   /** The member to which the partition is assigned. If members of a share group share it, this is the first of them. */
@@ -78,7 +80,7 @@ export interface SeekOptions {
     | { readonly timestamp: number | Date }
     | { readonly shift: number }
     | { readonly group: string };
-  /** Defaults to every topic for which the group has committed an offset. With a topic, the group need not exist. */
+  /** Defaults to every topic that the group subscribes to or has committed an offset for. With a topic, the group need not exist. */
   readonly topic?: string;
   /** Defaults to every partition of the topic. */
   readonly partition?: number;

@@ -39,8 +39,13 @@ export interface FlowRead {
   readonly topic: string;
   /** The sum of the known lags, or null if there are none. It may count transaction markers and aborted records. */
   readonly lag: number | null;
-  /** The sum of the committed offsets, whose growth gives the rate of reads. It is null if there are none. */
+  /**
+   * The sum of the committed offsets, whose growth gives the rate of reads. It is null if there are none. A partition without
+   * a commit adds the offset at which the group was seen to start.
+   */
   readonly committed: number | null;
+  /** The number of partitions in that sum. Sums of different partitions give no rate. */
+  readonly partitionCount: number;
 }
 
 /** A group in the overview. */

@@ -26,7 +26,7 @@ const topic = (name: string, parts: Partial<FlowTopic> = {}): FlowTopic => ({
 });
 const group = (id: string, name: string, committed = 0): FlowGroup => ({
   ...{ id, state: 'Stable', memberCount: 1, examined: true },
-  topics: [{ topic: name, lag: 1, committed }],
+  topics: [{ topic: name, lag: 1, committed, partitionCount: 1 }],
 });
 const producer = (clientId: string, name: string, groups: string[] = []): FlowClient => ({
   ...{ clientId, library: null, connected: true, groups },
@@ -125,6 +125,12 @@ it('does not count a seek as traffic', () => {
   const at = (time: number, committed: number, seekTime?: number) =>
     overview({ time, groups: [{ ...group('app', 'a', committed), seekTime }] });
   expect(ratesOf([at(0, 0), at(1000, 1300, 500), at(2000, 1302, 500)]).groups.get('app')).toBe(2);
+});
+
+it("does not count a partition's first known offset as traffic", () => {
+  const at = (time: number, committed: number, partitionCount: number) =>
+    overview({ time, groups: [{ ...group('app', 'a'), topics: [{ topic: 'a', lag: 0, committed, partitionCount }] }] });
+  expect(ratesOf([at(0, 100, 1), at(1000, 202, 2), at(2000, 204, 2)]).groups.get('app')).toBe(2);
 });
 
 it("places a problem and traffic before a sink's quiet topics", () => {

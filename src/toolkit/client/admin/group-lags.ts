@@ -65,12 +65,17 @@ async function measureBatch(
 ): Promise<GroupWithLag[]> {
   const described = (await describeAll(client, coordinator, summaries, overviews)).filter(isComplete);
   const logs = await logsOf(client, described.flatMap(topicsOf));
-  const groups = described.filter((group) => overviews === undefined || isSubscriptionCertain(group, logs, overviews));
+  // Only the broker knows where a group started.
+  const reported = described.flatMap((group) => (lacksCommit(group, logs) && overviews?.get(group.summary.id)) || []);
+  const reportedIds = new Set(reported.map(({ id }) => id));
+  const groups = described
+    .filter(({ summary }) => !reportedIds.has(summary.id))
+    .filter((group) => overviews === undefined || isSubscriptionCertain(group, logs, overviews));
 
   for (const { log, offset, lagMax } of groups.flatMap((group) => positionsOf(group, logs)))
     if (offset < log.range!.endOffset && lagMax !== 0) log.positions.add(offset);
   const lags = await lagsByPosition(client, [...logs.values()].flat());
-  return groups.map((group) => ({
+  const measured = groups.map((group) => ({
     ...group.summary,
     memberCount: group.membership!.members.length,
     lag: positionsOf(group, logs).reduce(
@@ -78,6 +83,13 @@ async function measureBatch(
       0,
     ),
   }));
+  return [...measured, ...reported.map(({ topics, ...group }) => group)];
+}
+
+function lacksCommit({ summary, subscribed = new Set(), offsets }: DescribedGroup, logs: Logs): boolean {
+  const isUncommitted = ({ topic, partition, range }: Log): boolean =>
+    range !== undefined && range.startOffset < range.endOffset && !offsets!.get(topic)?.has(partition);
+  return summary.type !== 'share' && [...subscribed].some((topic) => logs.get(topic)?.some(isUncommitted));
 }
 
 function isComplete({ membership, offsets }: DescribedGroup): boolean {

@@ -20,6 +20,7 @@ import { partitionName } from './phrases.ts';
 import { describeShareGroups } from './share-group.ts';
 import { type Progress, shareProgressOfAll } from './share-offsets.ts';
 import { describeStreamsGroups } from './streams-group.ts';
+import { uncommittedStart } from './uncommitted-start.ts';
 
 /** Only a position this close to the end is checked for having nothing but markers and aborted records left. */
 const SCANNED_LAG_MAX = 100;
@@ -40,6 +41,8 @@ export interface DescribedGroup {
   readonly subscribed?: ReadonlySet<string> | undefined;
   /** The progress by topic and partition. It is undefined if the coordinator did not return it. */
   readonly offsets: ReadonlyMap<string, ReadonlyMap<number, Progress>> | undefined;
+  /** Where it was seen to start, by partition name. */
+  readonly starts?: ReadonlyMap<string, number> | undefined;
 }
 
 export interface Log extends LocatedPartition {
@@ -100,11 +103,13 @@ export async function describeAll(
     }
   }
   const readTopics = await readTopicsOf({ client, coordinator }, [...memberships.values()], overviews);
+  // With overviews, the caller is a command, for which this would take a request for each group.
+  const starts = overviews === undefined ? await client.insight?.groupStarts(summaries.map(({ id }) => id)) : undefined;
   return summaries.map((summary) => {
     const membership = memberships.get(summary.id);
     const progress = offsets.get(summary.id);
     const subscribed = membership && readTopics(membership, progress?.keys() ?? []).subscribed;
-    return { summary, membership, subscribed, offsets: progress };
+    return { summary, membership, subscribed, offsets: progress, starts: starts?.get(summary.id) };
   });
 }
 
@@ -141,7 +146,7 @@ export async function findCaughtUpOffsets(
   await skipUnreadableTails(session.client, [...logs.values()].flat());
 }
 
-/** Returns where the group continues in each of its partitions that has a leader. */
+/** Returns where the group continues in each of its partitions that has a leader, if that is known. */
 export function positionsOf(
   group: DescribedGroup,
   logs: ReadonlyMap<string, Log[]>,
@@ -155,8 +160,11 @@ export function positionsOf(
     for (const log of logs.get(topic) ?? []) {
       const progress = committed?.get(log.partition);
       if (log.range === undefined || (progress === undefined ? !isSubscribed : progress.error !== undefined)) continue;
-      const offset = Math.max(progress?.offset ?? 0, log.range.startOffset);
-      positions.push({ log, offset, lagMax: progress?.lagMax ?? Number.POSITIVE_INFINITY });
+      const offset =
+        (progress?.offset ?? null) === null && group.summary.type !== 'share'
+          ? uncommittedStart(group.membership ?? { members: [] }, group.starts?.get(partitionName(log)), log.range)
+          : Math.max(progress?.offset ?? 0, log.range.startOffset);
+      if (offset !== null) positions.push({ log, offset, lagMax: progress?.lagMax ?? Number.POSITIVE_INFINITY });
     }
   }
   return positions;

@@ -17,7 +17,7 @@ export function describeGroup({ client }: ClientSession, input: Input<'describeG
   return client.retrying(async () => {
     const group = await existingGroup(client, input.group);
     const { id, type, protocolType, state } = group;
-    const { partitions, lag } = await lagOf(group);
+    const { partitions, lag } = await lagOf(group, { fromStarts: true });
     const members = [...group.members].sort((a, b) => (a.memberId < b.memberId ? -1 : 1));
     return { id, type, protocolType, state, members, partitions, lag };
   });

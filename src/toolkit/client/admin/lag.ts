@@ -1,6 +1,7 @@
 /** Measures how far a group is behind the end of each partition that it subscribes to or has committed an offset for. */
 
 import { quoted } from '../../../base/phrases.ts';
+import type { TopicPartition } from '../../../base/topic-partition.ts';
 import type { GroupPartition } from '../../public/groups.ts';
 import { partitionError } from '../request-errors.ts';
 import { committedOffsets } from './committed-offsets.ts';
@@ -11,6 +12,7 @@ import type { FoundGroup } from './membership.ts';
 import { type LogPosition, type NextRecord, nextRecords } from './next-record.ts';
 import { partitionName } from './phrases.ts';
 import { type Progress, shareProgress } from './share-offsets.ts';
+import { uncommittedStart } from './uncommitted-start.ts';
 
 export interface GroupLag {
   readonly partitions: GroupPartition[];
@@ -30,7 +32,11 @@ export function progressOf(group: FoundGroup): Promise<Progress[]> {
   return group.type === 'share' ? shareProgress(group) : committedOffsets(group);
 }
 
-export async function lagOf(group: FoundGroup): Promise<GroupLag> {
+/**
+ * A wait must not pass by mistake, so by default a partition without a commit counts from the log's start. With `fromStarts`,
+ * it counts from where the group started.
+ */
+export async function lagOf(group: FoundGroup, { fromStarts = false } = {}): Promise<GroupLag> {
   const { client } = group;
 
   // The offsets are read before the ends of the logs, so that the lag is never too low.
@@ -46,6 +52,11 @@ export async function lagOf(group: FoundGroup): Promise<GroupLag> {
   const relevant = located.filter((each) => subscribed.has(each.topic) || progress.has(partitionName(each)));
   const ranges = await logRanges(client, relevant);
 
+  const isUncommitted = (each: TopicPartition): boolean => (progress.get(partitionName(each))?.offset ?? null) === null;
+  const usesStarts = fromStarts && group.type !== 'share' && relevant.some(isUncommitted);
+  const starts = usesStarts ? (await client.insight?.groupStarts([group.id]))?.get(group.id) : undefined;
+  const unknown = new Set<string>();
+
   const next = await nextRecordsOf(
     group,
     relevant.flatMap((each) => {
@@ -55,8 +66,14 @@ export async function lagOf(group: FoundGroup): Promise<GroupLag> {
       if (error !== undefined) {
         throw partitionError(`read the offset of group ${quoted(group.id)} for ${partitionName(each)}`, error);
       }
-      const offset = Math.max(stored ?? 0, range.startOffset);
-      return offset < range.endOffset && lagMax !== 0 ? [{ ...each, offset, endOffset: range.endOffset }] : [];
+      const offset =
+        usesStarts && isUncommitted(each)
+          ? uncommittedStart(group, starts?.get(partitionName(each)), range)
+          : Math.max(stored ?? 0, range.startOffset);
+      if (offset === null) unknown.add(partitionName(each));
+      return offset !== null && offset < range.endOffset && lagMax !== 0
+        ? [{ ...each, offset, endOffset: range.endOffset }]
+        : [];
     }),
   );
 
@@ -70,7 +87,10 @@ export async function lagOf(group: FoundGroup): Promise<GroupLag> {
       partition,
       committedOffset: offset,
       endOffset,
-      lag: endOffset === null ? null : Math.min(endOffset - (next.get(name)?.offset ?? endOffset), lagMax),
+      lag:
+        endOffset === null || unknown.has(name)
+          ? null
+          : Math.min(endOffset - (next.get(name)?.offset ?? endOffset), lagMax),
       memberId: holders({ topic, partition })[0] ?? null,
     };
   });

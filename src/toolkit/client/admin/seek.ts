@@ -11,6 +11,7 @@ import { commitOffsets } from './committed-offsets.ts';
 import { awaitDepartedMembers } from './departed-members.ts';
 import { groupInUse } from './groups.ts';
 import { lagOf, progressOf } from './lag.ts';
+import { readTopicsOf } from './last-subscription.ts';
 import { chosenPartitions, type LocatedPartition, locate } from './log-offsets.ts';
 import { existingGroup, type FoundGroup, findGroup } from './membership.ts';
 import { nextRecords } from './next-record.ts';
@@ -58,10 +59,11 @@ export async function seekGroup(session: ClientSession, input: Input<'seekGroup'
   return partitions.filter((each) => changed.has(partitionName(each)));
 }
 
-/** Returns every partition of the topics for which the group has committed an offset or has share state. */
-async function committedTopics(group: FoundGroup): Promise<LocatedPartition[]> {
-  const topics = (await progressOf(group)).map(({ topic }) => topic);
-  const { located } = await locate(group.client, topics);
+/** Returns every partition of the topics that the group subscribed to, has committed an offset for, or has share state for. */
+async function allPartitions(group: FoundGroup): Promise<LocatedPartition[]> {
+  const committed = (await progressOf(group)).map(({ topic }) => topic);
+  const { subscribed } = (await readTopicsOf(group, [group]))(group, committed);
+  const { located } = await locate(group.client, [...new Set([...committed, ...subscribed])]);
   if (located.length > 0) return located;
   throw new TestkitError('OTTLA_INVALID_ARGUMENT', `Group ${quoted(group.id)} has no committed offsets. Name a topic.`);
 }
@@ -74,7 +76,7 @@ async function plannedOffsets(
   const chosen = topic === undefined ? null : chosenPartitions(await client.topic(topic), partition);
   if (typeof to === 'object' && 'shift' in to) return shiftedOffsets(group!, chosen, to.shift);
   if (typeof to === 'object' && 'group' in to) return shiftedOffsets(await existingGroup(client, to.group), chosen, 0);
-  const targets = await targetOffsets(client, chosen ?? (await committedTopics(group!)), to);
+  const targets = await targetOffsets(client, chosen ?? (await allPartitions(group!)), to);
   // A consumer would silently replace such an offset according to its auto.offset.reset.
   const outside = targets.find(({ offset, startOffset, endOffset }) => offset < startOffset || offset > endOffset);
   if (outside !== undefined) throw outsideLog(outside, targets.length);

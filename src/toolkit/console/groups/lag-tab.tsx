@@ -154,7 +154,10 @@ function columnsOf(
       title: 'Lag',
       isNumeric: true,
       sortBy: ({ lag }) => lag ?? -1,
-      cell: ({ lag }) => (lag === null ? <Badge tone="bad">No leader</Badge> : <Lag lag={lag} />),
+      cell({ lag, endOffset }) {
+        if (endOffset === null) return <Badge tone="bad">No leader</Badge>;
+        return lag === null ? <span class="muted">Unknown</span> : <Lag lag={lag} />;
+      },
     },
     members.length > 0 ? owner : seek,
   ];

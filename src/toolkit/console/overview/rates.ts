@@ -45,7 +45,10 @@ export function standstillsOf(earlier: Standstills, latest: Overview): Standstil
 export function ratesOf(history: readonly Overview[], standstills: Standstills): Rates {
   const [topics, groups, reads] = [new Map<string, number>(), new Map<string, number>(), new Map<string, number>()];
   const latest = history.at(-1)!;
-  const seekTimes = new Map(latest.groups.map(({ id, seekTime }) => [id, seekTime]));
+  // A seek, or the first known offset of a partition, changes a sum without any read.
+  const basisOf = ({ group, partitionCount }: FlowRead & { group: FlowGroup }): string =>
+    `${group.seekTime} ${partitionCount}`;
+  const bases = new Map(readsOf(latest).map((read) => [read.key, basisOf(read)]));
   const firsts = new Map<string, { time: number; offsets: number }>();
   for (const overview of history) {
     const { time } = overview;
@@ -57,8 +60,8 @@ export function ratesOf(history: readonly Overview[], standstills: Standstills):
       else if (overview === latest) rates.set(key, ((offsets - first.offsets) * 1000) / (time - first.time));
     };
     for (const { name, records } of overview.topics) sample(topics, name, records);
-    for (const { key, committed, group } of readsOf(overview))
-      if (group.seekTime === seekTimes.get(group.id)) sample(reads, key, committed);
+    for (const read of readsOf(overview))
+      if (basisOf(read) === bases.get(read.key)) sample(reads, read.key, read.committed);
   }
   for (const { key, group } of readsOf(latest)) {
     if (reads.has(key)) groups.set(group.id, (groups.get(group.id) ?? 0) + reads.get(key)!);

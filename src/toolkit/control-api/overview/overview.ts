@@ -56,7 +56,10 @@ export function overview(caller: Session): Promise<Overview> {
       const added = wanted.filter(({ topic }) => !group.topics.some((read) => read.topic === topic));
       byId.set(id, {
         ...group,
-        topics: [...group.topics, ...added.map(({ topic }) => ({ topic, lag: null, committed: null }))],
+        topics: [
+          ...group.topics,
+          ...added.map(({ topic }) => ({ topic, lag: null, committed: null, partitionCount: 0 })),
+        ],
       });
     }
     const names = new Set([...found.topics.slice(0, TOPICS_MAX), ...unjoined.map(({ topic }) => topic)]);
@@ -163,7 +166,12 @@ function groupOf({ mayDescribe, evidence }: Inquiry, group: DescribedGroup, { lo
     .sort()
     .map((topic): FlowRead => {
       const offsets = [...(group.offsets?.get(topic)?.values() ?? [])].flatMap(({ offset }) => offset ?? []);
-      return { topic, lag: totalLag(group, logs, [topic]), committed: offsets.length === 0 ? null : sum(offsets) };
+      // A partition's first commit must not count all its earlier offsets as read.
+      const starts = (logs.get(topic) ?? []).flatMap((log) =>
+        group.offsets?.get(topic)?.has(log.partition) ? [] : (group.starts?.get(partitionName(log)) ?? []),
+      );
+      const committed = offsets.length === 0 ? null : sum([...offsets, ...starts]);
+      return { topic, lag: totalLag(group, logs, [topic]), committed, partitionCount: offsets.length + starts.length };
     });
   const { id, type, state } = group.summary;
   const seekMs = highest(topics, ({ topic }) =>
