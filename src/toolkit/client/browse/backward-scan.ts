@@ -22,6 +22,8 @@ const WINDOW_GROWTH = 4;
 /** After a window was too large, the next one has this share of the offsets that the response covered. */
 const WINDOW_FILL = 0.8;
 const FETCH_BYTES_MIN = 64 * 1024;
+/** The merge sees the latest timestamp among this many of the next records, and as many batches. */
+const LOOKAHEAD = 16;
 
 export class BackwardScan implements Scan {
   readonly partition: number;
@@ -191,13 +193,19 @@ export class BackwardScan implements Scan {
   }
 
   /**
-   * A batch that the position divides has later records above the position, so its maximum timestamp is too high. That
-   * only makes the merge decode it early. Without a record or a batch, the estimate is the timestamp that was seen last.
+   * A record with an old timestamp must not hold back the newer ones below it, so the estimate looks ahead. A batch that the
+   * position divides has later records above the position, so its maximum timestamp is too high. It counts only if no record
+   * is decoded, which makes the merge decode it early. Without a record or a batch, the estimate stays as it is.
    */
   #estimateTimestamp(): void {
-    const batch = this.#batches.at(-1);
-    if (this.#records.length > 0) this.#timestamp = Number(this.#records[0]!.timestamp);
-    else if (batch !== undefined) this.#timestamp = Number(header.maxTimestamp(batch, 0));
+    const batches = this.#batches
+      .slice(-LOOKAHEAD)
+      .filter((batch) => !this.hasRecord || header.nextOffset(batch, 0) <= this.#examinedOffset);
+    const timestamps = [
+      ...this.#records.slice(0, LOOKAHEAD).map(({ timestamp }) => Number(timestamp)),
+      ...batches.map((batch) => Number(header.maxTimestamp(batch, 0))),
+    ];
+    if (timestamps.length > 0) this.#timestamp = Math.max(...timestamps);
   }
 
   /** Follows a log whose start has moved up, or that was truncated. Any other failure makes the partition unavailable. */

@@ -30,6 +30,8 @@ export interface Gap {
 export interface ListedRecord extends BrowsedRecord {
   /** Retention or a reset has deleted the record since it was listed. */
   readonly isDeleted?: true;
+  /** Continues below this record. The oldest record of each poll has it, so that a live list can be cut there. */
+  readonly cursorBelow?: string;
 }
 
 export type Entry = ListedRecord | Gap;
@@ -233,7 +235,18 @@ export class Feed {
 
     const startMs = performance.now();
     const tail = await this.#source.tail(
-      { topic, partition, search, filter, columns, decode, formatTimes, limit: PAGE_SIZE, position, open },
+      {
+        topic,
+        partition,
+        search,
+        filter,
+        columns,
+        decode,
+        formatTimes,
+        limit: PAGE_SIZE,
+        position,
+        open: open.slice(0, ENTRIES_MAX),
+      },
       signal,
     );
     signal.throwIfAborted();
@@ -252,10 +265,11 @@ export class Feed {
       const arrived = this.#state.arrived + tail.records.length + (isSearch(this.#selection) ? 0 : tail.skipped);
       this.#update({ entries, arrived, unavailable, error: undefined });
     } else {
-      const hasDeleted = entries.some((entry) => !isGap(entry) && entry.isDeleted);
-      const extended = hasDeleted || hasRecovered ? null : withNewest({ entries, cursor: this.#state.cursor }, tail);
-      if (extended === null) this.#reload();
+      // A first page is chosen by timestamps, so it may lack a new record. The list is therefore extended wherever it can be.
+      const kept = entries.filter((entry) => isGap(entry) || !entry.isDeleted);
+      if (hasRecovered || (kept.length < entries.length && kept.every(isGap))) this.#reload();
       else {
+        const extended = withNewest({ entries: kept, cursor: this.#state.cursor }, tail, position);
         this.#listedPosition = tail.position;
         const skipped = this.#state.skipped + tail.skipped;
         const failures = addFailures(this.#state.failures, tail.failures);
@@ -278,7 +292,7 @@ export class Feed {
     if (remaining === 0) return { failures: addFailures(failures, tail.failures) };
     this.#isFollowing = true;
     // A full list waits for the user, because dropping its top would move the rows.
-    this.#wanted = Math.min(PAGE_SIZE, ENTRIES_MAX - (entries?.length ?? 0));
+    this.#wanted = ENTRIES_MAX - (entries?.length ?? 0);
     if (this.#wanted === 0) return { cursor: end, remaining };
     this.#followCursor = end;
     return {};
@@ -309,17 +323,21 @@ interface List {
   readonly cursor: string | null;
 }
 
-/** Returns null if the list has become too long and has no gap, which is the only place with a cursor, to end at. */
-function withNewest({ entries: older, cursor }: List, tail: RecordTail): List | null {
+/** `position` is where the poll began. A list that has become too long ends at a gap, or after the records of a poll. */
+function withNewest({ entries: older, cursor }: List, tail: RecordTail, position: string): List {
   const entries = [...older];
+  const records: ListedRecord[] = [...tail.records];
   if (tail.cursor !== null) {
     const adjacent = entries[0] !== undefined && isGap(entries[0]) ? (entries.shift() as Gap).skipped : 0;
     entries.unshift({ skipped: tail.skipped + adjacent, cursor: tail.cursor });
-  }
-  entries.unshift(...tail.records);
-  if (entries.length <= LIVE_ENTRIES_MAX || entries.length === older.length) return { entries, cursor };
-  const end = entries.slice(0, LIVE_ENTRIES_MAX).findLastIndex(isGap);
-  return end < PAGE_SIZE ? null : { entries: entries.slice(0, end), cursor: (entries[end] as Gap).cursor };
+  } else if (records.length > 0) records.push({ ...records.pop()!, cursorBelow: position });
+  entries.unshift(...records);
+
+  const cursorAt = (entry: Entry): string | undefined => (isGap(entry) ? entry.cursor : entry.cursorBelow);
+  const index = entries.slice(0, LIVE_ENTRIES_MAX).findLastIndex((entry) => cursorAt(entry) !== undefined);
+  if (entries.length <= LIVE_ENTRIES_MAX || index < PAGE_SIZE) return { entries, cursor };
+  const last = entries[index]!;
+  return { entries: entries.slice(0, isGap(last) ? index : index + 1), cursor: cursorAt(last)! };
 }
 
 function union(a: readonly number[], b: readonly number[]): number[] {
