@@ -4,7 +4,12 @@ import type { Command } from 'commander';
 import { quoted } from '../../base/phrases.ts';
 import { flagWith, ottlaClient, type Suggestion, wording } from '../../base/suggestion.ts';
 import { listed, partitionName } from '../../toolkit/client/admin/phrases.ts';
-import { hangingAt, type TransactionPosition, transactionOf } from '../../toolkit/client/admin/transactions/abort.ts';
+import {
+  fenceProducer,
+  hangingAt,
+  type TransactionPosition,
+  transactionOf,
+} from '../../toolkit/client/admin/transactions/abort.ts';
 import { checkedInput } from '../../toolkit/client/checked-input.ts';
 import { transactionOperations } from '../../toolkit/control-api/transactions/operations.ts';
 import { TestkitError } from '../../toolkit/public/errors.ts';
@@ -100,7 +105,7 @@ async function abortById(context: Context, transactionalId: string, flags: Confi
     );
   }
   const aborted = sinceMs !== null;
-  await kafka('abortTransaction', { transactionalId });
+  await (aborted ? kafka('abortTransaction', { transactionalId }) : fenceProducer(client, transactionalId));
   await output.done(
     { transactionalId, aborted },
     aborted

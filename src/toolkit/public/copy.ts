@@ -60,4 +60,6 @@ export interface CopyStep extends CopyResult {
   readonly remaining: number;
   /** Continues the copy, or is null if the copy is complete. */
   readonly cursor: string | null;
+  /** Only the first step of a dry run has this. A copy that begins with it as its `cursor` reads exactly the counted range. */
+  readonly startCursor?: string;
 }

@@ -24,7 +24,10 @@ export interface TransactionPartition {
   readonly startOffset: number | null;
 }
 
-/** An ID aborts its whole transaction and fences the producer. A position aborts a hanging transaction in one partition. */
+/**
+ * An ID aborts its ongoing transaction and fences the producer, or rejects if there is none. A position aborts a hanging
+ * transaction in one partition. With both, the ID's transaction is aborted only if it is still the one that began at that position.
+ */
 export type TransactionTarget =
   | { readonly transactionalId: string }
   | { readonly topic: string; readonly partition: number; readonly startOffset: number };

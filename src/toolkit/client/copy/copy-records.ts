@@ -33,6 +33,7 @@ export async function copyRecords(session: ClientSession, query: Query): Promise
   const decoder = new RecordDecoder(session);
   const matcher = new RecordMatcher(session, { filter, search, decode: true, decoder, failures: earlier?.failures });
   let progress = earlier;
+  let startCursor: string | undefined;
   try {
     const { topicId, partitions } = await session.client.retrying(() => session.client.topic(topic));
     if (earlier !== null && earlier.topicId !== topicId) {
@@ -42,6 +43,8 @@ export async function copyRecords(session: ClientSession, query: Query): Promise
       );
     }
     progress ??= await beginCopy(session, query, topicId);
+    if (earlier === null && query.dryRun === true)
+      startCursor = encodeCursor({ ...progress, failures: matcher.failures });
     await copyStep(session, query, { progress, matcher, partitionCount: partitions.length });
   } catch (error) {
     throw query.dryRun === true || progress === null ? error : withProgress(withPackageFailure(error), topic, progress);
@@ -58,6 +61,7 @@ export async function copyRecords(session: ClientSession, query: Query): Promise
     notes: [...copyNotes(topic, progress), ...(await unusedSubjectNotes(session, query.to, plainFields))],
     remaining,
     cursor: remaining === 0 ? null : encodeCursor({ ...progress, ranges, failures }),
+    ...(startCursor !== undefined && { startCursor }),
   };
 }
 

@@ -6,6 +6,7 @@ import { decodeText } from '../../../base/text-file.ts';
 import { TestkitError } from '../../public/errors.ts';
 import type { Input } from '../../public/operations.ts';
 import type { NewSchema, RegisteredSchema, SchemaCheck } from '../../public/schemas.ts';
+import { nullIfFailed } from '../batches.ts';
 import { REGISTRY_ERRORS } from './error-codes.ts';
 import { jsonTextOf } from './javascript-values.ts';
 import {
@@ -78,6 +79,7 @@ export async function deleteSubject(
   const action = `delete ${version === undefined ? '' : `version ${version} of `}subject ${quoted(subject)}`;
   const remove = (query: string) =>
     api.call({ method: 'DELETE', url: `${url}${query}`, response: v.unknown(), action });
+  if (permanent) await assertNoDeletedReferrer(api, { subject, version }, action);
   let hasHidden = false;
   try {
     if (permanent) hasHidden = (await remove('').catch(nullIfAbsent)) !== null;
@@ -93,6 +95,26 @@ export async function deleteSubject(
       throw new TestkitError('OTTLA_NOT_FOUND', `Could not ${action}, because it is already deleted. ${advice}`);
     }
     throw await withSuggestion(api, error, { subject, version });
+  }
+}
+
+/** Such a referrer permits the soft deletion that must come first, and then blocks the permanent one. */
+async function assertNoDeletedReferrer(
+  api: RegistryApi,
+  { subject, version }: { subject: string; version: number | undefined },
+  action: string,
+): Promise<void> {
+  const numbersAt = async (path: string): Promise<number[]> => {
+    const url = `${subjectUrl(subject)}/versions${path}`;
+    // A registry that refuses the lookup decides at the deletion.
+    return (await api.call({ method: 'GET', url, response: v.array(int32()), action }).catch(nullIfFailed)) ?? [];
+  };
+  for (const each of version === undefined ? await numbersAt('?deleted=true') : [version]) {
+    const ids = await numbersAt(`/${each}/referencedby?deleted=true`);
+    // The registry itself refuses the soft deletion because of a referrer that is not deleted.
+    if (ids.length === 0 || (await numbersAt(`/${each}/referencedby`)).length > 0) continue;
+    const message = `Could not ${action}, because the soft-deleted schema with id ${ids[0]} refers to it. Nothing was changed. First delete that schema's versions permanently.`;
+    throw new TestkitError('OTTLA_REQUEST_FAILED', message);
   }
 }
 

@@ -4,11 +4,17 @@ import type { Acl } from '../../public/security.ts';
 
 /** Returns a warning about the first ACL that Kafka accepts, but that is unlikely to match what its author meant. */
 export function likelyMistake(acls: readonly Acl[]): string | null {
+  const foreign = acls.find(({ principal }) => !principal.startsWith('User:'));
+  return foreign === undefined ? certainMistake(acls) : notOfLogin(foreign.principal);
+}
+
+/** Unlike `likelyMistake`, this accepts other types of principals, which a custom authorizer of Kafka may know. */
+export function certainMistake(acls: readonly Acl[]): string | null {
   for (const { principal, resourceType, resourceName: name, patternType } of acls) {
-    if (!principal.startsWith('User:')) return `A login has a principal such as User:bob, unlike ${quoted(principal)}.`;
+    if (/^user:/i.test(principal) && !principal.startsWith('User:')) return notOfLogin(principal);
     if (principal.includes(',') && !principal.includes('='))
       return `${quoted(principal)} is one principal, and not a list.`;
-    const padded = [principal.slice('User:'.length), name].find((text) => text !== text.trim());
+    const padded = [principal.slice(principal.indexOf(':') + 1), name].find((text) => text !== text.trim());
     if (padded !== undefined) return `The spaces around ${quoted(padded)} are part of the name.`;
     if (name === WILDCARD && patternType === 'LITERAL') continue;
     if (name.includes(WILDCARD)) {
@@ -19,6 +25,10 @@ export function likelyMistake(acls: readonly Acl[]): string | null {
     }
   }
   return null;
+}
+
+function notOfLogin(principal: string): string {
+  return `A login has a principal such as User:bob, unlike ${quoted(principal)}.`;
 }
 
 /** Names the wildcards and the prefixes of these ACLs, each of which covers more than one resource. */

@@ -1,14 +1,17 @@
 import * as v from 'valibot';
+import { quoted } from '../../../base/phrases.ts';
 import { runTimeSliced } from '../../../base/steps.ts';
 import { timeSlices } from '../../../base/time-slices.ts';
 import { scramMechanisms } from '../../../metadata/scram-credential.ts';
 import { integer } from '../../client/checked-input.ts';
 import type { ClientSession } from '../../client/client-session.ts';
+import { invalid } from '../../public/errors.ts';
 import type { Acl, AclRule } from '../../public/security.ts';
 import { name, noInput, optional } from '../input-fields.ts';
 import type { Implementations } from '../operation.ts';
 import type { Session } from '../session.ts';
 import { aclFilterValidator, aclQueryValidator, aclRuleValidator } from './acl-fields.ts';
+import { certainMistake } from './acl-mistakes.ts';
 import { ACLS_MAX, type Expansion, expandRules } from './acl-rules.ts';
 import { addAcls, listAcls, removeAcls } from './acls.ts';
 import { checkWithAuthorizer, checkWithListedAcls } from './check-acl.ts';
@@ -45,6 +48,8 @@ export const securityOperations = {
     input: rules,
     async run(session, input) {
       const acls = await expanded(session, input.acls, 'add');
+      const mistake = certainMistake(acls);
+      if (mistake !== null) throw invalid(`No ACL was added. ${mistake}`);
       await addAcls(session, acls);
       return acls;
     },
@@ -63,6 +68,7 @@ export const securityOperations = {
     input: () => v.strictObject({ user: user(), ...credentialFields() }),
     async run(session, input) {
       refuseStartupUser(session, input.user, 'that password would stay valid for PLAIN and HTTP. Change it there.');
+      refusePrincipal(input.user);
       await setUser(session, input.user, input);
       return null;
     },
@@ -90,6 +96,8 @@ export const securityOperations = {
         ),
       }),
     async run(session, input) {
+      // An existing entry must stay removable.
+      if (Object.values(input.quotas).some((limit) => limit !== null)) refusePrincipal(input.user);
       await setQuotas(session, input, input.quotas);
       return null;
     },
@@ -103,6 +111,12 @@ async function expanded(
 ): Promise<Acl[]> {
   const placeOf = given.length > 1 ? (index: number) => `acls[${index}]` : undefined;
   return runTimeSliced(expandRules(given, { purpose, placeOf }), timeSlices(session));
+}
+
+/** ACLs name a principal, whereas credentials and quotas have the bare name with which a user logs in. */
+function refusePrincipal(user = ''): void {
+  const name = user.replace(/^user:/i, '');
+  if (name !== user) throw invalid(`${quoted(user)} is a principal. Give only the user's name, ${quoted(name)}.`);
 }
 
 function isInBroker(session: ClientSession): session is Session {

@@ -14,9 +14,13 @@ export const transactionOperations = {
     input: () =>
       v.strictObject({
         transactionalId: v.optional(name('Aborts the transaction of this ID, and fences its producer.')),
-        topic: v.optional(name('The topic of a hanging transaction, instead of transactionalId.')),
-        partition: optional(integer(0, INT32_MAX), 'The partition of the hanging transaction.'),
-        startOffset: optional(integer(0), 'The first offset of the hanging transaction.'),
+        topic: v.optional(
+          name(
+            'The topic of a hanging transaction. With transactionalId, the call fails unless its transaction is open at this position.',
+          ),
+        ),
+        partition: optional(integer(0, INT32_MAX), 'The partition of that position.'),
+        startOffset: optional(integer(0), 'The first offset of the transaction in that partition.'),
       }),
     run: abortTransaction,
   },

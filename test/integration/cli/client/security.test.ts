@@ -95,8 +95,9 @@ describe('one broker', { timeout: 60_000 }, () => {
     expect(stderr).not.toContain('hunter2');
   });
 
-  test('a name that looks like a pattern causes a warning', async () => {
-    expect((await admin('acls add --principal x --producer --topic shop*')).stderr).toContain('--prefixed');
+  test('a name that looks like a pattern is refused', async () => {
+    const refusal = { exitCode: 2, stderr: expect.stringMatching(/No ACL was added.*--prefixed/) };
+    expect(await admin('acls add --principal x --producer --topic shop*')).toMatchObject(refusal);
   });
 
   describe('the command in an access-denied event', () => {

@@ -27,20 +27,31 @@ export async function abortTransaction(
   { client }: ClientSession,
   { transactionalId, topic, partition, startOffset }: Partial<TransactionPosition & { transactionalId: string }>,
 ): Promise<null> {
-  if (transactionalId !== undefined && (topic ?? partition ?? startOffset) === undefined) {
-    await fenceProducer(client, transactionalId);
-  } else if (
-    transactionalId === undefined &&
-    topic !== undefined &&
-    partition !== undefined &&
-    startOffset !== undefined
-  ) {
-    await abortHanging(client, { topic, partition, startOffset });
-  } else {
-    const message = 'Give either transactionalId, or the topic, partition and startOffset of a hanging transaction.';
+  const isComplete = topic !== undefined && partition !== undefined && startOffset !== undefined;
+  if (!isComplete && (transactionalId === undefined || (topic ?? partition ?? startOffset) !== undefined)) {
+    const message =
+      'Give either transactionalId, or the topic, partition and startOffset of a transaction, or all four.';
     throw new TestkitError('OTTLA_INVALID_ARGUMENT', message);
   }
+  const position = isComplete ? { topic, partition, startOffset } : null;
+  if (transactionalId === undefined) await abortHanging(client, position!);
+  else {
+    await client.retrying(() => assertOngoing(client, transactionalId, position));
+    await fenceProducer(client, transactionalId);
+  }
   return null;
+}
+
+/** A position tells the transaction that the caller has seen from its producer's next one. */
+async function assertOngoing(client: ClusterClient, id: string, position: TransactionPosition | null): Promise<void> {
+  const open =
+    position &&
+    (await transactionsIn(client, chosenPartitions(await client.topic(position.topic), position.partition)));
+  const { transactionState, producerId } = await transactionOf(client, id);
+  const isSame = open?.some((each) => each.startOffset === position!.startOffset && each.producerId === producerId);
+  if (transactionState === 'Ongoing' && isSame !== false) return;
+  const message = `The transaction of ${quoted(id)} has already ended, so nothing was aborted, and its producer is not fenced.`;
+  throw new TestkitError('OTTLA_NOT_FOUND', message);
 }
 
 /** Returns the coordinator's state of an ID, which need not have an open transaction. */
@@ -82,7 +93,7 @@ export async function hangingAt(client: ClusterClient, position: TransactionPosi
 }
 
 /** Takes the ID over as a new producer would, like Java's Admin.forceTerminateTransaction. */
-async function fenceProducer(client: ClusterClient, transactionalId: string): Promise<void> {
+export async function fenceProducer(client: ClusterClient, transactionalId: string): Promise<void> {
   // InitProducerId would create an ID that does not exist.
   const { transactionTimeoutMs } = await client.retrying(() => transactionOf(client, transactionalId));
   // The response is CONCURRENT_TRANSACTIONS until all markers are written.
