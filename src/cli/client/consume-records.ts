@@ -23,6 +23,7 @@ import { type OutputFlags, recordFormatter } from './record-output.ts';
 
 export interface ConsumeFlags extends SourceFlags, OutputFlags, DecodeFlags {
   filter?: string;
+  search?: string;
   max?: number;
   timeout?: number;
 }
@@ -42,7 +43,7 @@ export async function consumeRecords(context: Context, topics: readonly string[]
     }
     await opened.close();
   };
-  const hasLastStep = flags.group !== undefined || flags.filter !== undefined;
+  const hasLastStep = flags.group !== undefined || (flags.filter ?? flags.search) !== undefined;
   await (hasLastStep ? interruptibly(context.output, run) : run(new AbortController().signal));
 }
 
@@ -61,14 +62,19 @@ class RecordPrinter {
   #printed = 0;
 
   constructor(context: Context, topics: readonly string[], flags: ConsumeFlags) {
-    const { filter } = flags;
+    const { filter, search } = flags;
     this.#context = context;
     this.#topics = topics;
     this.#flags = flags;
     this.#matcher =
-      filter === undefined
+      (filter ?? search) === undefined
         ? null
-        : new RecordMatcher(context.session, { filter, decoder: new FormatDecoder(context.session, flags) });
+        : new RecordMatcher(context.session, {
+            filter,
+            search,
+            decode: true,
+            decoder: new FormatDecoder(context.session, flags),
+          });
     this.#decode = recordDecoding(context, flags);
     // Only the key of an internal record says which group or transaction its value belongs to.
     const showsKey = context.output.isTerminal && this.#decode !== null && topics.some(isInternalTopic);

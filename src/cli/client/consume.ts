@@ -84,6 +84,7 @@ export function defineConsume(consume: Command, select: Select): void {
     .option('--header-format <name=format>', 'the same for a header; repeatable', collectHeaderFormat)
     .optionsGroup('Options:')
     .option('--filter <expression>', "print only the records that match, such as 'value.total > 10'")
+    .option('--search <text>', 'print only the records with this text in the key, the value or a header')
     .option('-g, --group <group>', 'join this consumer group, start at its offsets, and commit', groupName)
     .option('-p, --partition <number,…>', 'read only these partitions', collectPartitions)
     .option(

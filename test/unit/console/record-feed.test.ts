@@ -137,7 +137,7 @@ describe('the list of records', () => {
     const marks = list.state().entries?.map((entry) => isGap(entry) || (entry.isDeleted ?? entry.transaction));
     expect([list.shown(), marks, list.state().arrived]).toEqual([[2, 1, 0], [undefined, 'aborted', true], 70]);
     await list.run();
-    expect([list.shown(), list.state().arrived]).toEqual([descending(72, 23), 0]);
+    expect([list.shown(), list.state().arrived]).toEqual([[...descending(72, 23), '20 skipped', 2, 1], 0]);
   });
 
   test('continues a cancelled search where it stopped', async () => {
@@ -196,8 +196,18 @@ describe('the list of records', () => {
   });
 });
 
+test('a download that ends at its limit is not cut if the remaining offsets have no match', async () => {
+  const rest = { scanned: 1, remaining: 1, unavailable: [] };
+  const read = async ({ cursor = '0', limit = 0 }) => {
+    const count = Math.min(limit, EXPORT_RECORDS_MAX - Number(cursor));
+    return { lines: '{}\n'.repeat(count), count, cursor: count === 0 ? null : String(Number(cursor) + count), ...rest };
+  };
+  const { count, isCut } = await exportRecords({ topic: 'orders' }, read, () => undefined);
+  expect([count, isCut]).toEqual([EXPORT_RECORDS_MAX, undefined]);
+});
+
 test('a download holds the newest records up to its limit, oldest first', async () => {
-  const { pieces, count, remaining } = await exportRecords(
+  const { pieces, count, isCut } = await exportRecords(
     { topic: 'orders' },
     async ({ cursor = '12345', limit = 0 }) => {
       const next = Number(cursor) - Math.min(limit, 333);
@@ -207,7 +217,7 @@ test('a download holds the newest records up to its limit, oldest first', async 
     },
     () => undefined,
   );
-  expect([count, remaining]).toEqual([EXPORT_RECORDS_MAX, 2345]);
+  expect([count, isCut]).toEqual([EXPORT_RECORDS_MAX, true]);
   expect(pieces.join('')).toBe(`${descending(12_344, 2345).reverse().join('\n')}\n`);
 });
 
@@ -216,6 +226,7 @@ describe('the "Go to" box', () => {
 
   test.each([
     [' 42 ', { offset: 42 }],
+    ['12,345', { offset: 12_345 }],
     ['1700000000000', { timestamp: 1_700_000_000_000 }],
     ['9:05', { timestamp: new Date(2026, 2, 1, 9, 5, 59, 999).getTime() }],
     ['2025-12-31', { timestamp: new Date(2025, 11, 31, 23, 59, 59, 999).getTime() }],

@@ -32,7 +32,7 @@ describe('bytes', () => {
     const bytes = Uint8Array.from({ length: 20_000 }, (_, index) => index * 7);
     expect(toBase64(bytes)).toBe(Buffer.from(bytes).toString('base64'));
     expect(Buffer.from(bytes).equals(fromBase64(toBase64(bytes)))).toBe(true);
-    expect(['00 Ff\n1020', '0 0', 'zz'].map(fromHex)).toEqual([Uint8Array.of(0, 255, 16, 32), null, null]);
+    expect(['0x00 Ff\n1020', '0 0', 'zz'].map(fromHex)).toEqual([Uint8Array.of(0, 255, 16, 32), null, null]);
     expect(hexDump(utf8('01234567\n')).split('\n')).toEqual([
       '00000000  30 31 32 33 34 35 36 37  01234567',
       `00000008  0a${' '.repeat(23)}.`,

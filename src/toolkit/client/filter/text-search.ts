@@ -10,7 +10,8 @@ const CHARACTER_BYTES_MAX = 6;
 const CONTEXT_LENGTHS = { before: 40, after: 160 } as const;
 
 export class TextSearch {
-  readonly #text: string;
+  /** The console shows a space after a JSON member's name, which the stored bytes usually lack, so both forms match. */
+  readonly #texts: readonly string[];
   /** Latin-1 decodes much faster than UTF-8, and the two agree on where ASCII text is. */
   readonly #encoding: 'latin1' | 'utf8';
   readonly #overlapBytes: number;
@@ -19,8 +20,8 @@ export class TextSearch {
 
   constructor(text: string) {
     this.#encoding = Buffer.byteLength(text) === text.length ? 'latin1' : 'utf8';
-    this.#text = folded(text);
-    this.#overlapBytes = CHARACTER_BYTES_MAX * (this.#text.length + 1);
+    this.#texts = [...new Set([text, text.replace(/":\s+/g, '":')])].map(folded);
+    this.#overlapBytes = CHARACTER_BYTES_MAX * (this.#texts[0]!.length + 1);
     this.#escapeStart = /["\\/\p{Cc}]/u.test(text) ? '\\' : '\\u';
   }
 
@@ -41,8 +42,9 @@ export class TextSearch {
       const chunk = this.#chunk(data, start, 'utf8');
       const text = [unescaped(chunk), chunk].find((each) => this.#has(each));
       if (text === undefined) continue;
-      const index = folded(text).indexOf(this.#text);
-      const [from, to] = [unfoldedIndex(text, index), unfoldedIndex(text, index + this.#text.length)];
+      const found = this.#texts.find((each) => folded(text).includes(each))!;
+      const index = folded(text).indexOf(found);
+      const [from, to] = [unfoldedIndex(text, index), unfoldedIndex(text, index + found.length)];
       const first = Math.max(0, from - CONTEXT_LENGTHS.before);
       const last = to + CONTEXT_LENGTHS.after;
       const hasMore = last < text.length || start + CHUNK_BYTES + this.#overlapBytes < data.length;
@@ -61,7 +63,8 @@ export class TextSearch {
   }
 
   #has(chunk: string): boolean {
-    return (this.#encoding === 'latin1' ? chunk.toLowerCase() : folded(chunk)).includes(this.#text);
+    const lower = this.#encoding === 'latin1' ? chunk.toLowerCase() : folded(chunk);
+    return this.#texts.some((each) => lower.includes(each));
   }
 }
 

@@ -4,7 +4,7 @@ import type { GroupDetails, SeekOptions } from '../../public/groups.ts';
 import { call } from '../shell/api.ts';
 import { usePreview } from '../shell/preview.ts';
 import { Dialog, Field } from '../ui/dialog.tsx';
-import { localInputTime, localTimeHint, useForm } from '../ui/form.ts';
+import { localInputTime, localTimeHint, OFFSET_INPUT, offsetIn, useForm } from '../ui/form.ts';
 import { plural } from '../ui/format.ts';
 import { Notice } from '../ui/layout.tsx';
 import { toast } from '../ui/toast.tsx';
@@ -46,9 +46,9 @@ export function SeekDialog({ group, initial, onClose }: SeekDialogProps): JSX.El
   const positions: Record<Target, SeekOptions['to'] | null> = {
     earliest: 'earliest',
     latest: 'latest',
-    offset: offset === '' ? null : { offset: Number(offset) },
-    time: time === '' ? null : { timestamp: new Date(time).getTime() },
-    shift: shift === '' ? null : { shift: Number(shift) },
+    offset: offsetIn(offset),
+    time: !(new Date(time).getTime() >= 0) ? null : { timestamp: new Date(time).getTime() },
+    shift: shift === '' || !Number.isSafeInteger(Number(shift)) ? null : { shift: Number(shift) },
     group: source === '' ? null : { group: source },
   };
   const to = positions[target];
@@ -115,7 +115,7 @@ export function SeekDialog({ group, initial, onClose }: SeekDialogProps): JSX.El
         </Field>
         {target === 'offset' && (
           <Field label="Offset">
-            <input type="number" required min={0} {...bound('offset')} />
+            <input required {...OFFSET_INPUT} {...bound('offset')} />
           </Field>
         )}
         {target === 'time' && (

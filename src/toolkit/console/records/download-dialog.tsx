@@ -1,11 +1,12 @@
 import type { JSX } from 'preact';
 import { useEffect, useState } from 'preact/hooks';
 import { call } from '../shell/api.ts';
+import { Command } from '../ui/command.tsx';
 import { Dialog } from '../ui/dialog.tsx';
 import { formatCount, plural } from '../ui/format.ts';
 import { saveFile } from '../ui/save-file.ts';
 import { toast } from '../ui/toast.tsx';
-import { EXPORT_LENGTH_MAX, EXPORT_RECORDS_MAX, type Export, exportRecords } from './export.ts';
+import { consumeArguments, EXPORT_LENGTH_MAX, EXPORT_RECORDS_MAX, type Export, exportRecords } from './export.ts';
 import type { Selection } from './feed.ts';
 
 export function DownloadDialog({ selection, onClose }: { selection: Selection; onClose: () => void }): JSX.Element {
@@ -23,8 +24,9 @@ export function DownloadDialog({ selection, onClose }: { selection: Selection; o
         The file has one whole record per line, as JSON, with the oldest first. Records of aborted and open transactions
         are left out. A key or value that has a schema is included both as bytes and in decoded form. The file holds the{' '}
         {selection.order ?? 'newest'} {formatCount(EXPORT_RECORDS_MAX)} records that match the current filters, or about{' '}
-        {EXPORT_LENGTH_MAX / 1024 ** 2} MiB if that is less. For more, use <code>ottla consume --json</code>.
+        {EXPORT_LENGTH_MAX / 1024 ** 2} MiB if that is less. This command prints them all:
       </p>
+      <Command args={consumeArguments(selection)} />
       {progress && (
         <p class="row muted">
           <progress aria-label="Download" value={progress.scanned} max={progress.scanned + progress.remaining} />
@@ -35,9 +37,9 @@ export function DownloadDialog({ selection, onClose }: { selection: Selection; o
   );
 }
 
-function summaryOf({ count, remaining, unavailable }: Export, { order }: Selection): string {
+function summaryOf({ count, isCut, unavailable }: Export, { order }: Selection): string {
   const sentences = [`Downloaded ${plural(count, 'record')}.`];
-  if (remaining > 0) sentences.push(`${order === 'oldest' ? 'Newer' : 'Older'} records were left out.`);
+  if (isCut) sentences.push(`${order === 'oldest' ? 'Newer' : 'Older'} records were left out.`);
   if (unavailable.length > 0) sentences.push(`${plural(unavailable.length, 'partition')} could not be read.`);
   return sentences.join(' ');
 }

@@ -1,3 +1,4 @@
+import { flagWith, operand } from '../../../base/suggestion.ts';
 import type { ExportPage, PageOptions } from '../../public/browse.ts';
 import type { Selection } from './feed.ts';
 
@@ -14,6 +15,8 @@ export interface Export {
   readonly scanned: number;
   readonly remaining: number;
   readonly unavailable: readonly number[];
+  /** Whether a limit has left out a record that matches. */
+  readonly isCut?: boolean;
 }
 
 /** Collects whole records in the order of a selection, up to the limits. */
@@ -35,10 +38,39 @@ export async function exportRecords(
       remaining: page.remaining,
       unavailable: [...new Set([...result.unavailable, ...page.unavailable])],
     };
-    if (page.cursor === null || result.count >= EXPORT_RECORDS_MAX || length >= EXPORT_LENGTH_MAX) return result;
+    if (page.cursor === null) return result;
     cursor = page.cursor;
     onProgress(result);
+    if (result.count >= EXPORT_RECORDS_MAX || length >= EXPORT_LENGTH_MAX) break;
   }
+
+  // The offsets that are left may have no match.
+  for (let next: string | null = cursor; next !== null;) {
+    const page = await read({ ...selection, cursor: next, limit: 1 });
+    if (page.count > 0) return { ...result, isCut: true };
+    next = page.cursor;
+  }
+  return result;
+}
+
+/** Returns the arguments of the command that prints all records of a selection, in the format of a download. */
+export function consumeArguments({ topic, partition, search, filter, order, offset, timestamp }: Selection): string[] {
+  const isForward = order === 'oldest';
+  const bounds = [
+    ...(offset === undefined ? [] : [`offset ${isForward ? '>=' : '<='} ${offset}`]),
+    ...(filter === undefined ? [] : [offset === undefined ? filter : `(${filter})`]),
+  ];
+  const time = timestamp === undefined ? undefined : new Date(isForward ? timestamp : timestamp + 1).toISOString();
+  return [
+    'consume',
+    ...operand(topic, [
+      ...['--until-end', '--json', '--decode'],
+      ...(partition === undefined ? [] : ['--partition', String(partition)]),
+      ...(time === undefined ? [] : [isForward ? '--since' : '--until', time]),
+      ...(bounds.length === 0 ? [] : flagWith('--filter', bounds.join(' && '))),
+      ...(search === undefined ? [] : flagWith('--search', search)),
+    ]),
+  ];
 }
 
 function reversed(lines: string): string {

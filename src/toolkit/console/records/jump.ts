@@ -17,10 +17,10 @@ export interface JumpOptions {
 /** Returns null unless the text is an offset or a time. A time without a zone is local, and one without a date is today. */
 export function parseJump(text: string, { edge = 'end', now = new Date() }: JumpOptions = {}): Jump | null {
   const trimmed = text.trim();
-  if (/^\d+$/.test(trimmed)) {
-    const value = Number(trimmed);
+  if (/^(\d+|\d{1,3}(,\d{3})+)$/.test(trimmed)) {
+    const value = Number(trimmed.replaceAll(',', ''));
     if (!Number.isSafeInteger(value)) return null;
-    return trimmed.length === EPOCH_DIGITS ? { timestamp: value } : { offset: value };
+    return trimmed.length === EPOCH_DIGITS && !trimmed.includes(',') ? { timestamp: value } : { offset: value };
   }
   const omitted =
     edge === 'end' ? { hour: '23', sixtieth: '59', fraction: '999' } : { hour: '00', sixtieth: '00', fraction: '000' };

@@ -1,7 +1,6 @@
 /** What follows the last row: progress, the way to further records, or the reason why there are no rows. */
 import type { JSX } from 'preact';
 import { ApiError } from '../shell/api.ts';
-import { setQuery } from '../shell/route.ts';
 import { FirstRecord } from '../topics/first-record.tsx';
 import { formatCount, plural } from '../ui/format.ts';
 import { Empty } from '../ui/layout.tsx';
@@ -93,7 +92,6 @@ function NoRecords({ selection, state, hasRecords }: Omit<ListEndProps, 'onShowM
         No key, value or header{partition !== undefined && ` in partition ${partition}`} contains “
         <Text value={search} />
         ”.
-        <SpacingHint search={search} />
       </Empty>
     );
   }
@@ -106,19 +104,5 @@ function NoRecords({ selection, state, hasRecords }: Omit<ListEndProps, 'onShowM
       <Empty title="This topic has no records">New records appear here as they arrive.</Empty>
       <FirstRecord topic={topic} />
     </>
-  );
-}
-
-/** The JSON tree shows a space after each name, which the stored bytes usually lack. */
-function SpacingHint({ search }: { search: string }): JSX.Element | null {
-  const compact = search.replace(/":\s+/g, '":');
-  if (compact === search) return null;
-  return (
-    <p>
-      The search reads the stored text, and JSON is often stored without a space after the colon.{' '}
-      <button type="button" class="link" onClick={() => setQuery({ search: compact })}>
-        Search for <Text value={compact} />
-      </button>
-    </p>
   );
 }

@@ -5,7 +5,7 @@ import type { TrimmedPartition } from '../../public/topics.ts';
 import { call } from '../shell/api.ts';
 import { usePreview } from '../shell/preview.ts';
 import { Dialog, Field } from '../ui/dialog.tsx';
-import { localInputTime, localTimeHint, useForm } from '../ui/form.ts';
+import { localInputTime, localTimeHint, OFFSET_INPUT, offsetIn, useForm } from '../ui/form.ts';
 import { plural } from '../ui/format.ts';
 import { Notice } from '../ui/layout.tsx';
 import { Options } from '../ui/options.tsx';
@@ -49,7 +49,7 @@ export function TrimDialog({
   });
 
   const to = {
-    offset: offset === '' ? null : { offset: Number(offset) },
+    offset: offsetIn(offset),
     time: time === '' ? null : { timestamp: new Date(time).getTime() },
     latest: 'latest' as const,
   }[boundary];
@@ -74,7 +74,7 @@ export function TrimDialog({
       </div>
       {boundary === 'offset' && (
         <Field label="First offset to keep">
-          <input type="number" required min={0} {...bound('offset')} />
+          <input required {...OFFSET_INPUT} {...bound('offset')} />
         </Field>
       )}
       {boundary === 'time' && (

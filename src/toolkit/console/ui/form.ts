@@ -9,6 +9,19 @@ export interface Binding {
 /** Keeps the browser from correcting or completing a name. */
 export const VERBATIM = { spellcheck: false, autocapitalize: 'off', autocomplete: 'off' } as const;
 
+/** The properties of an input for an offset, which also takes the thousands separators that the lists show. */
+export const OFFSET_INPUT = {
+  ...VERBATIM,
+  inputMode: 'numeric',
+  pattern: String.raw`\s*(\d{1,15}|\d{1,3}(,\d{3}){1,4})\s*`,
+  title: 'Enter a whole number that is not negative.',
+} as const;
+
+/** Returns null unless the text fits OFFSET_INPUT. */
+export function offsetIn(text: string): { offset: number } | null {
+  return new RegExp(`^${OFFSET_INPUT.pattern}$`).test(text) ? { offset: Number(text.replaceAll(',', '')) } : null;
+}
+
 /** Holds the text of a form's fields. */
 export function useForm<Form extends Record<keyof Form, string>>(
   initial: Form,

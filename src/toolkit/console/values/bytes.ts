@@ -53,7 +53,7 @@ export function toHex(bytes: Uint8Array): string {
 
 /** Returns null unless the text consists of pairs of hex digits, with any white space between the pairs. */
 export function fromHex(text: string): Uint8Array | null {
-  const groups = text.split(/\s+/);
+  const groups = text.split(/\s+/).map((group) => group.replace(/^0x/i, ''));
   if (groups.some((group) => group.length % 2 === 1 || /[^0-9a-f]/i.test(group))) return null;
   return Uint8Array.from(groups.join('').match(/../g) ?? [], (pair) => Number.parseInt(pair, 16));
 }
