@@ -31,6 +31,8 @@ type Info struct {
 	NodeID    int    `json:"nodeId"`
 	// Incarnation changes when the broker restarts.
 	Incarnation string `json:"incarnation"`
+	// HasQuorum says whether the broker knows an active controller. If not, its metadata is the last that it knows.
+	HasQuorum bool `json:"hasQuorum"`
 	// Principal is the principal that the authorizer checks for this client.
 	Principal string `json:"principal"`
 	// SecurityProtocol is the security protocol of the listener that served the request, such as SASL_SSL.
@@ -187,6 +189,9 @@ type CopyResult struct {
 	Failures FilterFailures `json:"failures"`
 	// Notes say which records were left out, and whether the default partitioner looks wrong.
 	Notes []string `json:"notes"`
+	// StartCursor: Only the first step of a dry run has this. A copy that begins with it as its cursor reads exactly the
+	// counted range.
+	StartCursor string `json:"startCursor"`
 }
 
 // FilterFailures counts the records on which a filter could not be evaluated, and which therefore did not match.
@@ -491,7 +496,8 @@ type GroupPartition struct {
 	EndOffset *int64 `json:"endOffset"`
 	// Lag is the number of offsets from the next record that the group has to process to the end. It is 0 if only
 	// transaction markers and aborted records are left. A share group's lag leaves out accepted, rejected and archived
-	// records.
+	// records. Without a commit, it counts from where the group started. If the broker has not seen that, it is nil while
+	// the group has members, and otherwise counts from the log's start.
 	Lag *int64 `json:"lag"`
 	// MemberID is empty if the partition is not assigned.
 	MemberID string `json:"memberId"`
@@ -1213,6 +1219,9 @@ type Explanation struct {
 	Positions []FetchPosition `json:"positions"`
 	// Text is the findings for a terminal or a test report, one on each line. It is empty if there are none.
 	Text string `json:"text"`
+	// DisconnectedMembers: With group, the IDs of its members whose clients have disconnected without leaving. It is
+	// absent if there are none.
+	DisconnectedMembers []string `json:"disconnectedMembers"`
 	// EndedGroups is the examined groups whose consumers have all left. It is absent if there are none.
 	EndedGroups []string `json:"endedGroups"`
 	// EmptyAutoCreatedTopics is the empty topics that a Metadata request auto-created with shortcuts on. It needs relevant
@@ -1305,8 +1314,11 @@ type FlowRead struct {
 	Topic string `json:"topic"`
 	// Lag is the sum of the known lags, or nil if there are none. It may count transaction markers and aborted records.
 	Lag *int64 `json:"lag"`
-	// Committed is the sum of the committed offsets, whose growth gives the rate of reads. It is nil if there are none.
+	// Committed is the sum of the committed offsets, whose growth gives the rate of reads. It is nil if there are none. A
+	// partition without a commit adds the offset at which the group was seen to start.
 	Committed *int `json:"committed"`
+	// PartitionCount is the number of partitions in that sum. Sums of different partitions give no rate.
+	PartitionCount int `json:"partitionCount"`
 }
 
 // FlowGroup is a group in the overview.

@@ -83,6 +83,8 @@ export interface Explanation {
   readonly positions: readonly FetchPosition[];
   /** The findings for a terminal or a test report, one on each line. It is empty if there are none. */
   readonly text: string;
+  /** With `group`, the IDs of its members whose clients have disconnected without leaving. It is absent if there are none. */
+  readonly disconnectedMembers?: readonly string[];
   /** The examined groups whose consumers have all left. It is absent if there are none. */
   readonly endedGroups?: readonly string[];
   /** The empty topics that a Metadata request auto-created with shortcuts on. It needs `relevant` and no `group`, and is absent if there are none. */

@@ -35,7 +35,7 @@ export async function topicStatistics(
     return {
       name,
       id: topic.topicId,
-      internal: topic.isInternal,
+      internal: topic.isInternal || name === client.insight?.home?.registryTopic(),
       partitionCount: partitions.length,
       replicas: partitions[0]?.replicaNodes.length ?? 0,
       cleanupPolicy: cleanupPolicyOf(name),

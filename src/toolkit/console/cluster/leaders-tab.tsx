@@ -3,8 +3,10 @@ import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
 import type { PartitionState } from '../../public/cluster.ts';
 import { call } from '../shell/api.ts';
+import { broker } from '../shell/broker.ts';
 import { usePoll } from '../shell/polling.ts';
 import { setQuery, useRoute } from '../shell/route.ts';
+import { useStore } from '../shell/store.ts';
 import { CreateTopicDialog } from '../topics/create-topic-dialog.tsx';
 import { askToDeleteTopic } from '../topics/delete-topic.tsx';
 import { TOPIC_COLUMN } from '../topics/topic-column.tsx';
@@ -112,6 +114,7 @@ function columnsFor(rows: readonly PartitionState[]): Column<PartitionState>[] {
 
 function State({ row }: { row: PartitionState }): JSX.Element {
   const health = healthOf(row);
+  if (useStore(broker)?.hasQuorum === false) return <Badge tone="warn">unknown</Badge>;
   if (health === 'in sync') return <span class="muted">{health}</span>;
   return <Badge tone={health === 'no leader' ? 'bad' : 'warn'}>{health}</Badge>;
 }

@@ -1,6 +1,7 @@
 /** The controls for chaos, faults, the KDC, `advance`, snapshots and `reset`. */
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
+import { refuseMisspeltTopics } from '../../control-api/reset/kept-topics.ts';
 import type { ClusterStatus } from '../../public/cluster.ts';
 import type { Snapshot } from '../../public/snapshots.ts';
 import { ApiError, call } from '../shell/api.ts';
@@ -163,6 +164,10 @@ function ResetDialog({ snapshot, onClose }: { snapshot?: string; onClose: () => 
   const target = snapshot === undefined ? 'the state at startup' : `snapshot ${snapshot}`;
   const reset = async (): Promise<void> => {
     const keepTopics = keptText.split(/[\s,]+/).filter((name) => name !== '');
+    refuseMisspeltTopics(
+      keepTopics,
+      (await call('listTopics', {})).map(({ name }) => name),
+    );
     await call('reset', { deleteTopics, keepTopics, ...(snapshot === undefined ? {} : { snapshot }) });
     toast(`Reset to ${target}.`);
   };

@@ -14,6 +14,7 @@ import { Text } from '../ui/text.tsx';
 import { toast } from '../ui/toast.tsx';
 
 const PARTITIONS_SHOWN = 3;
+const ENDED = 'The transaction has already ended.';
 
 const COLUMNS: readonly Column<OpenTransaction>[] = [
   { title: 'Transaction', sortBy: nameOf, cell: (row) => <Text value={nameOf(row)} lengthMax={120} /> },
@@ -119,10 +120,21 @@ function askToAbort(transaction: OpenTransaction): void {
     ),
     submitLabel: 'Abort transaction',
     async action() {
-      await (transactionalId === null ? abortIn(partitions) : call('abortTransaction', { transactionalId }));
+      await (transactionalId === null ? abortIn(partitions) : abortOngoing(transactionalId, transaction));
       toast('Aborted the transaction.');
     },
   });
+}
+
+/** The producer may end its transaction while the dialog is open. Its position tells it from the next one. */
+async function abortOngoing(transactionalId: string, { partitions, producerEpoch }: OpenTransaction): Promise<void> {
+  const [position] = partitions.flatMap(({ topic, partition, startOffset }) =>
+    startOffset === null ? [] : { topic, partition, startOffset },
+  );
+  const isSame = (each: OpenTransaction): boolean =>
+    each.transactionalId === transactionalId && each.producerEpoch === producerEpoch && each.state === 'Ongoing';
+  if (position === undefined && !(await call('listTransactions', {})).some(isSame)) throw new Error(ENDED);
+  await call('abortTransaction', { transactionalId, ...position });
 }
 
 async function abortIn(partitions: readonly TransactionPartition[]): Promise<void> {
@@ -137,5 +149,5 @@ async function abortIn(partitions: readonly TransactionPartition[]): Promise<voi
       if (!hasCode(error, 'OTTLA_NOT_FOUND')) throw error;
     }
   }
-  if (!isAborted) throw new Error('The transaction has already ended.');
+  if (!isAborted) throw new Error(ENDED);
 }

@@ -76,6 +76,8 @@ export function remediesOf(event: KafkaEvent): Remedy[] {
   const remedies: Remedy[] = setting === undefined ? [] : [settingRemedy(setting, event)];
   const command = suggestionOf({ details })?.command;
   if (command !== undefined) remedies.unshift({ type: 'acl', command });
+  if (event.kind === 'record-rejected' && setting === 'cleanup.policy')
+    remedies.unshift({ type: 'advice', text: 'Give every record a key.' });
   const text = ADVICE_WITH_SETTING[event.kind] ?? (remedies.length === 0 ? adviceOf(event) : undefined);
   return text === undefined ? remedies : [...remedies, { type: 'advice', text }];
 }

@@ -43,7 +43,11 @@ export function GroupView({ group: id }: { group: string }): JSX.Element {
 
   const explained = usePoll((signal) => explainGroup(id, signal), { everyMs: 2000 });
   // After a failed poll, the last findings may no longer be true.
-  const { findings = [], positions = [] } = (explained.error ? undefined : explained.data) ?? {};
+  const {
+    findings = [],
+    positions = [],
+    disconnectedMembers = [],
+  } = (explained.error ? undefined : explained.data) ?? {};
 
   const tab = TABS.find((each) => each.id === query.get('tab')) ?? TABS[0];
   const tabs = TABS.map((each) => ({ title: each.title, href: href(['groups', id], { tab: each.id }) }));
@@ -66,7 +70,9 @@ export function GroupView({ group: id }: { group: string }): JSX.Element {
         />
       )}
 
-      {!isMissing && <Loaded polled={polled}>{(found) => <Totals group={found} />}</Loaded>}
+      {!isMissing && (
+        <Loaded polled={polled}>{(found) => <Totals group={found} disconnected={disconnectedMembers} />}</Loaded>
+      )}
       {(group ?? polled.error) && <Tabs tabs={tabs} current={TABS.indexOf(tab)} />}
       {isMissing &&
         (tab.id === 'settings' ? (
@@ -80,7 +86,7 @@ export function GroupView({ group: id }: { group: string }): JSX.Element {
       {group && tab.id === '' && (
         <LagTab group={group} positions={positions} history={history.current} onSeek={setSeekScope} />
       )}
-      {group && tab.id === 'members' && <MembersTab group={group} />}
+      {group && tab.id === 'members' && <MembersTab group={group} disconnected={disconnectedMembers} />}
       {group && tab.id === 'rebalances' && <TimelineTab group={id} />}
       {tab.id === 'settings' && (
         <>
@@ -126,8 +132,9 @@ function Summary({ group }: { group: GroupDetails }): JSX.Element {
   );
 }
 
-function Totals({ group }: { group: GroupDetails }): JSX.Element {
+function Totals({ group, disconnected }: { group: GroupDetails; disconnected: readonly string[] }): JSX.Element {
   const { members, partitions } = group;
+  const areAllGone = members.every(({ memberId }) => disconnected.includes(memberId));
   return (
     <div class="group-totals">
       <Stats
@@ -138,7 +145,14 @@ function Totals({ group }: { group: GroupDetails }): JSX.Element {
           ['Partitions', formatCount(partitions.length)],
         ]}
       />
-      {members.length > 0 && (
+      {members.length > 0 && areAllGone && (
+        <p class="muted" id={IN_USE_NOTE_ID}>
+          {members.length === 1 ? 'Its member has' : 'Its members have'} disconnected without leaving. To seek or delete
+          the group before the session times out, use{' '}
+          <a href={href(['groups', group.id], { tab: 'members' })}>Expire</a>.
+        </p>
+      )}
+      {!areAllGone && (
         <p class="muted" id={IN_USE_NOTE_ID}>
           To seek or delete the group, stop its members first.
           {group.type !== 'share' && ' They would overwrite its offsets with their next commit.'}

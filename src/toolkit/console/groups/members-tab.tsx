@@ -4,7 +4,7 @@ import type { GroupDetails, GroupMember } from '../../public/groups.ts';
 import { call } from '../shell/api.ts';
 import { href } from '../shell/route.ts';
 import { confirm } from '../ui/confirm.tsx';
-import { Empty } from '../ui/layout.tsx';
+import { Badge, Empty } from '../ui/layout.tsx';
 import { type Column, Table } from '../ui/table.tsx';
 import { Text } from '../ui/text.tsx';
 import { toast } from '../ui/toast.tsx';
@@ -16,7 +16,13 @@ const ABSENCE_NOTES = new Map([
   ['streams', 'Each stream thread of the application is listed here while it runs.'],
 ]);
 
-export function MembersTab({ group }: { group: GroupDetails }): JSX.Element {
+export function MembersTab({
+  group,
+  disconnected,
+}: {
+  group: GroupDetails;
+  disconnected: readonly string[];
+}): JSX.Element {
   if (group.members.length === 0) {
     return (
       <Empty title="No members">
@@ -25,10 +31,17 @@ export function MembersTab({ group }: { group: GroupDetails }): JSX.Element {
       </Empty>
     );
   }
-  return <Table label="Members" columns={columnsOf(group)} rows={group.members} keyOf={({ memberId }) => memberId} />;
+  return (
+    <Table
+      label="Members"
+      columns={columnsOf(group, disconnected)}
+      rows={group.members}
+      keyOf={({ memberId }) => memberId}
+    />
+  );
 }
 
-function columnsOf(group: GroupDetails): Column<GroupMember>[] {
+function columnsOf(group: GroupDetails, disconnected: readonly string[]): Column<GroupMember>[] {
   const lags = new Map<string, number>();
   const holders = holdersOf(group.members);
   for (const row of group.partitions) {
@@ -37,7 +50,16 @@ function columnsOf(group: GroupDetails): Column<GroupMember>[] {
   }
   const tasks: Column<GroupMember> = { title: 'Tasks', isMinor: true, cell: (member) => <Tasks member={member} /> };
   return [
-    { title: 'Client', sortBy: ({ clientId }) => clientId, cell: (member) => <Identity member={member} /> },
+    {
+      title: 'Client',
+      sortBy: ({ clientId }) => clientId,
+      cell: (member) => (
+        <>
+          <Identity member={member} />
+          {disconnected.includes(member.memberId) && <Badge tone="warn">Disconnected</Badge>}
+        </>
+      ),
+    },
     { title: 'Host', isMinor: true, sortBy: ({ host }) => host, cell: ({ host }) => host },
     { title: 'Assignment', cell: (member) => <Assignment group={group} member={member} /> },
     ...(group.type === 'streams' ? [tasks] : []),

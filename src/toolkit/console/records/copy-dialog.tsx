@@ -1,6 +1,6 @@
 /** Counts the selected records, and then copies them to another topic. Both happen in steps, which can be stopped. */
 import type { JSX } from 'preact';
-import { useLayoutEffect, useState } from 'preact/hooks';
+import { useLayoutEffect, useRef, useState } from 'preact/hooks';
 import type { CopyStep } from '../../public/copy.ts';
 import { PartitionerField } from '../produce/partitioner-field.tsx';
 import { TopicField, useTopics } from '../produce/topic-field.tsx';
@@ -46,6 +46,7 @@ export function CopyDialog({ selection, jump, onOutcome, onClose }: CopyDialogPr
   const [error, setError] = useState<Error | undefined>(undefined);
   const [running, setRunning] = useState<AbortController | null>(null);
   useLayoutEffect(() => () => running?.abort(), [running]);
+  const startCursor = useRef<string | undefined>(undefined);
   const isCounted = count?.cursor === null && count.copied > 0;
 
   const change = (changes: Partial<CopyForm>): void => {
@@ -63,7 +64,9 @@ export function CopyDialog({ selection, jump, onOutcome, onClose }: CopyDialogPr
       const input = { ...copyInputOf(selection, form), dryRun: !isCounted, stepMs: STEP_MS };
       do {
         // A step in flight is never aborted, because only its response says what was written.
-        step = await call('copyRecords', { ...input, ...(step?.cursor && { cursor: step.cursor }) });
+        const cursor = step?.cursor ?? (isCounted ? startCursor.current : undefined);
+        step = await call('copyRecords', { ...input, ...(cursor && { cursor }) });
+        startCursor.current = step.startCursor ?? startCursor.current;
         (isCounted ? setCopy : setCount)(step);
       } while (step.cursor !== null && !stopped.signal.aborted);
       end = step.cursor === null ? 'complete' : 'stopped';

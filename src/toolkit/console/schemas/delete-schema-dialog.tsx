@@ -26,7 +26,6 @@ export function DeleteSchemaDialog({ subject, version, onClose }: DeleteSchemaDi
       title={`Delete ${target}?`}
       submitLabel={isWhole ? 'Delete subject' : 'Delete version'}
       isDestructive
-      startsOnCancel
       onSubmit={remove}
       onClose={onClose}
     >

@@ -116,7 +116,7 @@ function Outcome({ result, isStale }: { result: SchemaCheck | Error; isStale: bo
       {result instanceof Error ? (
         <ErrorNotice error={result} />
       ) : result.compatible ? (
-        <Notice tone="good">The schema is valid and compatible. You can register it.</Notice>
+        <Notice tone="good">The schema is valid and compatible.</Notice>
       ) : (
         <Notice tone="bad">
           <strong>The schema cannot be registered.</strong>

@@ -7,7 +7,7 @@ import { useForm, VERBATIM } from '../ui/form.ts';
 import { plural } from '../ui/format.ts';
 import { Options } from '../ui/options.tsx';
 import { toast } from '../ui/toast.tsx';
-import { labelOf, OPERATIONS, RESOURCE_LABELS, type ResourceType, resourceOf } from './acl-terms.ts';
+import { aclText, labelOf, OPERATIONS, RESOURCE_LABELS, type ResourceType, resourceOf } from './acl-terms.ts';
 
 const ACCESS_LABELS = {
   producer: 'Producer',
@@ -28,7 +28,7 @@ const EMPTY_FORM = {
   transactionalId: '',
 };
 
-export function AclDialog({ onClose }: { onClose: () => void }): JSX.Element {
+export function AclDialog({ existing, onClose }: { existing: readonly Acl[]; onClose: () => void }): JSX.Element {
   const [form, bound] = useForm(EMPTY_FORM);
   const [checked, setChecked] = useState<readonly Acl['operation'][]>([]);
   const isShortcut = form.access === 'producer' || form.access === 'consumer';
@@ -40,8 +40,12 @@ export function AclDialog({ onClose }: { onClose: () => void }): JSX.Element {
 
   const add = async (): Promise<void> => {
     const operations = offered.filter((operation) => checked.includes(operation));
-    const added = await call('addAcls', { acls: [ruleOf(form, operations)] });
-    toast(`Added ${plural(added.length, 'ACL')}.`);
+    const known = new Set(existing.map(aclText));
+    const acls = await call('addAcls', { acls: [ruleOf(form, operations)] });
+    const knownCount = acls.filter((acl) => known.has(aclText(acl))).length;
+    toast(
+      `Added ${plural(acls.length - knownCount, 'ACL')}.${knownCount > 0 ? ` ${knownCount} existed already.` : ''}`,
+    );
   };
 
   return (

@@ -3,11 +3,11 @@ import { useState } from 'preact/hooks';
 import type { Acl } from '../../public/security.ts';
 import { ApiError, call } from '../shell/api.ts';
 import { usePoll } from '../shell/polling.ts';
-import { href } from '../shell/route.ts';
+import { href, useRoute } from '../shell/route.ts';
 import { confirm } from '../ui/confirm.tsx';
 import { FilteredTable } from '../ui/filtered-table.tsx';
 import { plural } from '../ui/format.ts';
-import { Empty } from '../ui/layout.tsx';
+import { Empty, Notice } from '../ui/layout.tsx';
 import { RowAction } from '../ui/row-action.tsx';
 import type { Column } from '../ui/table.tsx';
 import { Text } from '../ui/text.tsx';
@@ -27,6 +27,10 @@ const COLUMNS: readonly Column<Acl>[] = [
 
 export function AclsTab(): JSX.Element {
   const [isAdding, setAdding] = useState(false);
+  const { query } = useRoute();
+  const principal = query.get('principal');
+  const ofPrincipal = (acls: readonly Acl[]): Acl[] =>
+    acls.filter((acl) => acl.principal === (principal ?? acl.principal));
   const polled = usePoll((signal) => call('listAcls', {}, signal), { everyMs: 3000, stopsOn: areAclsOff });
 
   if (areAclsOff(polled.error)) {
@@ -40,7 +44,7 @@ export function AclsTab(): JSX.Element {
     );
   }
 
-  const actions = (matches: readonly Acl[]): JSX.Element => (
+  const buttons = (matches: readonly Acl[]): JSX.Element => (
     <>
       {matches.length > 1 && (
         <button type="button" class="danger" onClick={() => askToRemove(matches)}>
@@ -55,16 +59,23 @@ export function AclsTab(): JSX.Element {
 
   return (
     <>
+      {principal !== null && (
+        <Notice>
+          These are the ACLs that name <Text value={principal} />. <a href={href(['security'])}>Show all</a>
+        </Notice>
+      )}
       <Permitted polled={polled} action="see ACLs" permission="Describe">
         {(acls) => (
           <FilteredTable
             label="ACLs"
             noun="ACL"
             columns={COLUMNS}
-            rows={acls}
+            rows={ofPrincipal(acls)}
             keyOf={(acl) => JSON.stringify(acl)}
             textsOf={(acl) => [aclText(acl)]}
-            actions={actions}
+            actions={(matches) =>
+              buttons(principal !== null && !query.get('search')?.trim() ? ofPrincipal(acls) : matches)
+            }
           >
             <Empty title="No ACLs yet">
               Only super users have access, unless <code>allow.everyone.if.no.acl.found</code> is true.
@@ -72,7 +83,7 @@ export function AclsTab(): JSX.Element {
           </FilteredTable>
         )}
       </Permitted>
-      {isAdding && <AclDialog onClose={() => setAdding(false)} />}
+      {isAdding && <AclDialog existing={polled.data ?? []} onClose={() => setAdding(false)} />}
     </>
   );
 }

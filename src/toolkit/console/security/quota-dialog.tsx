@@ -10,7 +10,15 @@ import { CLIENT_LIMITS, ENTITY_LABELS, type EntityField, entityOf, entityText, I
 const SCOPE_LABELS = { ...ENTITY_LABELS, both: 'User and client ID' };
 
 /** Edits a quota, or adds one if none is given. */
-export function QuotaDialog({ quota, onClose }: { quota?: ClientQuota; onClose: () => void }): JSX.Element {
+export function QuotaDialog({
+  quota,
+  existing,
+  onClose,
+}: {
+  quota?: ClientQuota;
+  existing: readonly ClientQuota[];
+  onClose: () => void;
+}): JSX.Element {
   const initial = Object.fromEntries(
     Object.keys({ ...CLIENT_LIMITS, ...IP_LIMITS }).map((name) => [name, String(quota?.quotas[name] ?? '')]),
   );
@@ -26,6 +34,12 @@ export function QuotaDialog({ quota, onClose }: { quota?: ClientQuota; onClose: 
     const changed = Object.keys(units).filter((name) => limits[name] !== initial[name]);
     if (changed.length === 0 && quota === undefined) throw new Error('Enter at least one limit.');
     if (changed.length === 0) return;
+    const name = entityText(entity);
+    if (
+      quota === undefined &&
+      existing.some((each) => entityText(each) === name && changed.some((key) => key in each.quotas))
+    )
+      throw new Error(`There is such a limit for ${name} already. Change it in the list.`);
     const quotas = Object.fromEntries(changed.map((name) => [name, limits[name] === '' ? null : Number(limits[name])]));
     await call('setQuotas', { ...entity, quotas });
     toast('Saved the quota.');

@@ -58,7 +58,7 @@ export function QuotasTab(): JSX.Element {
           </FilteredTable>
         )}
       </Permitted>
-      {edited && <QuotaDialog {...edited} onClose={() => setEdited(null)} />}
+      {edited && <QuotaDialog {...edited} existing={polled.data ?? []} onClose={() => setEdited(null)} />}
     </>
   );
 }

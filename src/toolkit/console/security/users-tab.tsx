@@ -26,7 +26,7 @@ export function UsersTab(): JSX.Element {
       title: 'User',
       sortBy: ({ name }) => name,
       cell: ({ name }) => (
-        <a href={href(['security'], { search: `User:${name}` })} title="Search the ACLs for this user">
+        <a href={href(['security'], { principal: `User:${name}` })} title="Show the ACLs of this user">
           <Text value={name} />
         </a>
       ),

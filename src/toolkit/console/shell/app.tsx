@@ -1,6 +1,6 @@
 /** The frame around every view: navigation, the state of the connection, and the choice of view. */
 import type { JSX } from 'preact';
-import { useEffect, useErrorBoundary, useState } from 'preact/hooks';
+import { useEffect, useErrorBoundary, useRef, useState } from 'preact/hooks';
 import { API_ROOT } from '../../control-api/http/routes.ts';
 import { ClientsView } from '../clients/clients-view.tsx';
 import { ClusterView } from '../cluster/cluster-view.tsx';
@@ -13,10 +13,11 @@ import { SecurityView } from '../security/security-view.tsx';
 import { TopicView } from '../topics/topic-view.tsx';
 import { TopicsView } from '../topics/topics-view.tsx';
 import { Confirmation } from '../ui/confirm.tsx';
+import { failureOfClosed, openDialogCount } from '../ui/dialog.tsx';
 import { Empty, Notice, Page } from '../ui/layout.tsx';
 import { Text } from '../ui/text.tsx';
 import { Toast } from '../ui/toast.tsx';
-import { isReachable } from './api.ts';
+import { hasCode, isReachable } from './api.ts';
 import { broker, checkFailure, hasRestarted, watchBroker } from './broker.ts';
 import { href, type Route, useRoute } from './route.ts';
 import { useStore } from './store.ts';
@@ -36,6 +37,11 @@ export function App(): JSX.Element {
   const route = useRoute();
   const index = useStore(broker);
   const [section = '', name] = route.segments;
+
+  // A restart may have replaced all data, so the view starts again with no offsets or history from before it. That waits
+  // while a dialog is open, because it would lose what was typed.
+  const incarnation = useRef(index?.incarnation);
+  if (useStore(openDialogCount) === 0) incarnation.current = index?.incarnation;
 
   useEffect(() => void watchBroker(), []);
   useEffect(() => {
@@ -60,8 +66,9 @@ export function App(): JSX.Element {
         </nav>
         {index !== null && (
           <span class="identity muted">
-            {index.principal !== 'User:ANONYMOUS' && <Text value={`${index.principal} · `} />}
-            broker {index.nodeId} · v{index.version}
+            {index.principal !== 'User:ANONYMOUS' && <Text value={`${index.principal} · `} lengthMax={40} />}
+            broker {index.nodeId}
+            <span class="minor"> · v{index.version}</span>
           </span>
         )}
         <ThemeChoice />
@@ -69,8 +76,9 @@ export function App(): JSX.Element {
 
       <main>
         <ConnectionNotice />
-        {/* A restart may have replaced all data, so the view starts again with no offsets or history from before it. */}
-        {index !== null && <View key={JSON.stringify([index.incarnation, section, name])} route={route} />}
+        <QuorumNotice />
+        <FailureNotice />
+        {index !== null && <View key={JSON.stringify([incarnation.current, section, name])} route={route} />}
       </main>
       <Confirmation />
       <Toast />
@@ -107,7 +115,14 @@ function ConnectionNotice(): JSX.Element | null {
     return (
       <Notice tone="bad">
         The console cannot read {API_ROOT}, and keeps trying. A forwarder must pass on every path, and the Host header
-        with its port. The error is: <Text value={failure} />
+        with its port. The error is: <Text value={failure.message} />
+      </Notice>
+    );
+  }
+  if (hasCode(failure, 'OTTLA_NOT_AUTHENTICATED')) {
+    return (
+      <Notice tone="bad">
+        The broker no longer accepts this login, so the page shows its last data. Reload it to log in again.
       </Notice>
     );
   }
@@ -116,6 +131,30 @@ function ConnectionNotice(): JSX.Element | null {
     <Notice>
       The broker restarted, and the page has reconnected.{' '}
       <button type="button" class="link" onClick={() => hasRestarted.set(false)}>
+        Dismiss
+      </button>
+    </Notice>
+  );
+}
+
+function QuorumNotice(): JSX.Element | null {
+  const [reachable, index] = [useStore(isReachable), useStore(broker)];
+  if (!reachable || index?.hasQuorum !== false) return null;
+  return (
+    <Notice tone="bad">
+      The cluster has no quorum, because a majority of its controllers is down. Leaders and in-sync replicas are the
+      last known ones. Records, groups and schemas on the other brokers are unavailable, and nothing can be changed.
+    </Notice>
+  );
+}
+
+function FailureNotice(): JSX.Element | null {
+  const message = useStore(failureOfClosed);
+  if (message === null) return null;
+  return (
+    <Notice tone="bad">
+      <Text value={message} lengthMax={2000} />{' '}
+      <button type="button" class="link" onClick={() => failureOfClosed.set(null)}>
         Dismiss
       </button>
     </Notice>

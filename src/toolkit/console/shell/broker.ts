@@ -11,7 +11,7 @@ const CHECK_TIMEOUT_MS = 10_000;
 /** Null until the first response. */
 export const broker = new Store<ApiIndex | null>(null);
 /** Why the latest check failed. */
-export const checkFailure = new Store<string | null>(null);
+export const checkFailure = new Store<Error | null>(null);
 /** Whether the broker has restarted since the page was loaded or the notice was dismissed. */
 export const hasRestarted = new Store(false);
 
@@ -27,18 +27,17 @@ async function check(): Promise<void> {
   const current: ApiIndex | null = await request('', { signal })
     .then(JSON.parse)
     .catch((error: Error) => {
-      checkFailure.set(error.message);
+      checkFailure.set(error);
       return null;
     });
   if (current === null) {
     if (signal.aborted) isReachable.set(false);
     return;
   }
+  checkFailure.set(null);
   const previous = broker.value;
-  if (previous?.incarnation !== current.incarnation || previous.principal !== current.principal) {
-    broker.set(current);
-    hasRestarted.set(previous !== null && previous.incarnation !== current.incarnation);
-  }
+  if (JSON.stringify(previous) !== JSON.stringify(current)) broker.set(current);
+  if (previous !== null && previous.incarnation !== current.incarnation) hasRestarted.set(true);
   if (isReachable.value) return;
   isReachable.set(true);
   refresh();

@@ -8,11 +8,16 @@ import { toast } from '../ui/toast.tsx';
 export function CreateTopicDialog({ onClose }: { onClose: () => void }): JSX.Element {
   const [form, bound] = useForm({ name: '', partitions: '', replicas: '', policy: '', configs: '' });
   const create = async (): Promise<void> => {
+    const configs = configsOf(form.configs);
+    if (form.policy !== '' && (configs['cleanup.policy'] ?? form.policy) !== form.policy)
+      throw new Error(
+        'The other settings name another cleanup policy. Remove that line, or choose the broker default.',
+      );
     const { name, partitionCount } = await call('createTopic', {
       name: form.name.trim(),
       ...(form.partitions === '' ? {} : { partitions: Number(form.partitions) }),
       ...(form.replicas === '' ? {} : { replicas: Number(form.replicas) }),
-      configs: { ...(form.policy === '' ? {} : { 'cleanup.policy': form.policy }), ...configsOf(form.configs) },
+      configs: { ...(form.policy === '' ? {} : { 'cleanup.policy': form.policy }), ...configs },
     });
     toast(`Created topic ${name} with ${plural(partitionCount, 'partition')}.`);
   };

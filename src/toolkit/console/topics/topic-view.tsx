@@ -1,5 +1,6 @@
 import type { JSX } from 'preact';
 import { useRef, useState } from 'preact/hooks';
+import { isInternalTopic } from '../../../base/topic-name.ts';
 import { ConfigEditor } from '../configs/config-editor.tsx';
 import { ProduceDialog } from '../produce/produce-dialog.tsx';
 import { RecordsTab } from '../records/records-tab.tsx';
@@ -40,17 +41,23 @@ export function TopicView({ topic }: { topic: string }): JSX.Element {
     href: href(['topics', topic], { ...Object.fromEntries(query), tab }),
   }));
 
-  const actions = statistics?.internal === false && (
+  const actions = statistics && (
     <>
-      <button type="button" class="primary" onClick={() => setProducing(true)}>
-        Produce
-      </button>
-      <button type="button" class="danger" onClick={() => setEmptying(true)}>
-        Empty
-      </button>
-      <button type="button" class="danger" onClick={() => askToDeleteTopic(topic)}>
-        Delete
-      </button>
+      {!statistics.internal && (
+        <>
+          <button type="button" class="primary" onClick={() => setProducing(true)}>
+            Produce
+          </button>
+          <button type="button" class="danger" onClick={() => setEmptying(true)}>
+            Empty
+          </button>
+        </>
+      )}
+      {!isInternalTopic(topic) && (
+        <button type="button" class="danger" onClick={() => askToDeleteTopic(topic)}>
+          Delete
+        </button>
+      )}
     </>
   );
 
@@ -89,17 +96,18 @@ export function TopicView({ topic }: { topic: string }): JSX.Element {
                   onClose={() => setEmptying(false)}
                 />
               )}
-              {isProducing && (
-                <ProduceDialog
-                  topic={topic}
-                  partitionCount={found.partitionCount}
-                  onClose={() => setProducing(false)}
-                />
-              )}
             </>
           )
         }
       </Loaded>
+      {/* A restart of an ephemeral broker deletes the topic, but must not delete the draft. */}
+      {isProducing && (
+        <ProduceDialog
+          topic={topic}
+          partitionCount={statistics?.partitionCount ?? 0}
+          onClose={() => setProducing(false)}
+        />
+      )}
     </Page>
   );
 }

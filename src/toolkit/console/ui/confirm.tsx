@@ -11,6 +11,8 @@ export interface Question {
 }
 
 const question = new Store<Question | null>(null);
+// A question is about the page on which it was asked.
+addEventListener('hashchange', () => question.set(null));
 
 /** Asks before a destructive action. The focus starts on Cancel. */
 export function confirm(asked: Question): void {

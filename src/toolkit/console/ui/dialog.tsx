@@ -1,19 +1,25 @@
 import type { ComponentChildren, JSX } from 'preact';
 import { useLayoutEffect, useRef, useState } from 'preact/hooks';
+import { hasCode } from '../shell/api.ts';
 import { refresh } from '../shell/polling.ts';
 import type { Preview } from '../shell/preview.ts';
+import { Store } from '../shell/store.ts';
 import { ErrorNotice } from './layout.tsx';
 import { Text } from './text.tsx';
 
 export const STAY_OPEN = Symbol('stay open');
+export const openDialogCount = new Store(0);
+/** The failure of a dialog that was closed while its action was pending. The page shows it until it is dismissed. */
+export const failureOfClosed = new Store<string | null>(null);
+
+const UNKNOWN_OUTCOME =
+  'A broker did not respond, so it is unknown whether this was done. Check that before you repeat it.';
 
 export interface DialogProps {
   readonly title: string;
   readonly submitLabel: string;
-  /** Gives the submit button a warning colour. */
+  /** Gives the submit button a warning colour, and puts the focus on Cancel, so that a second Enter destroys nothing. */
   readonly isDestructive?: boolean;
-  /** Puts the focus on Cancel instead of the first field, where Enter would submit the form. */
-  readonly startsOnCancel?: boolean;
   /** Keeps the form from being submitted. */
   readonly isDisabled?: boolean;
   /** A dry run of the form. The dialog shows its error, and hides the error of a submission once the input differs. */
@@ -28,14 +34,18 @@ export interface DialogProps {
 
 /** A modal form, which is open while it is rendered. */
 export function Dialog(props: DialogProps): JSX.Element {
-  const { title, submitLabel, isDestructive, startsOnCancel = false, actions, onSubmit, onClose, children } = props;
+  const { title, submitLabel, isDestructive = false, actions, onSubmit, onClose, children } = props;
   const { isDisabled = false, preview } = props;
 
   const dialog = useRef<HTMLDialogElement>(null);
   const [isBusy, setBusy] = useState(false);
   const [failure, setFailure] = useState<{ error: Error; key: string | undefined } | null>(null);
   const submitError = failure?.key === preview?.key ? failure?.error : undefined;
-  useLayoutEffect(() => dialog.current?.showModal(), []);
+  useLayoutEffect(() => {
+    dialog.current?.showModal();
+    openDialogCount.set(openDialogCount.value + 1);
+    return () => openDialogCount.set(openDialogCount.value - 1);
+  }, []);
 
   // The browser returns the focus to the opener only if the dialog is closed before it is removed.
   const close = (): void => dialog.current?.close();
@@ -49,7 +59,9 @@ export function Dialog(props: DialogProps): JSX.Element {
       close();
       refresh();
     } catch (error) {
-      setFailure({ error: error as Error, key: preview?.key });
+      const shown = hasCode(error, 'OTTLA_UNREACHABLE') ? new Error(UNKNOWN_OUTCOME) : (error as Error);
+      if (!dialog.current?.open && shown.name !== 'AbortError') failureOfClosed.set(`${title}: ${shown.message}`);
+      setFailure({ error: shown, key: preview?.key });
       setBusy(false);
     }
   };
@@ -63,7 +75,7 @@ export function Dialog(props: DialogProps): JSX.Element {
         {children}
         <ErrorNotice error={submitError ?? preview?.error} />
         <div class="row end">
-          <button type="button" autofocus={startsOnCancel} onClick={close}>
+          <button type="button" autofocus={isDestructive} onClick={close}>
             Cancel
           </button>
           {actions}

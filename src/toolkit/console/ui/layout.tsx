@@ -3,6 +3,7 @@ import type { ComponentChildren, JSX } from 'preact';
 import { useEffect } from 'preact/hooks';
 import { printable } from '../../../base/printable.ts';
 import { ApiError, isReachable } from '../shell/api.ts';
+import { broker } from '../shell/broker.ts';
 import type { Polled } from '../shell/polling.ts';
 import { useStore } from '../shell/store.ts';
 import { Text } from './text.tsx';
@@ -134,10 +135,11 @@ export function Loaded<Data>({
 }): JSX.Element {
   const { data, error } = polled;
   const reachable = useStore(isReachable);
+  const waiting = useStore(broker)?.hasQuorum === false ? 'This is unavailable without a quorum.' : 'Loading…';
   return (
     <>
       {reachable && <ErrorNotice error={error} />}
-      {data !== undefined ? children(data) : error === undefined && <p class="loading muted">Loading…</p>}
+      {data !== undefined ? children(data) : error === undefined && <p class="loading muted">{waiting}</p>}
     </>
   );
 }

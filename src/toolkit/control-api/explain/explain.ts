@@ -22,7 +22,7 @@ import { CALL_TIMEOUT_MS, gatherEvidence } from './evidence.ts';
 import { narrowedTo } from './examined-evidence.ts';
 import { caseOf } from './gather-case.ts';
 import { haveAllLeft } from './general-causes.ts';
-import type { GroupCase, Inquiry } from './group-case.ts';
+import { type GroupCase, type Inquiry, noteOf } from './group-case.ts';
 import { groupFindings } from './group-findings.ts';
 import { grouplessFindings } from './groupless-readers.ts';
 import { initialDelays } from './initial-delays.ts';
@@ -86,7 +86,13 @@ export function explainGroups(
       .sort((a, b) => rank(a) - rank(b));
     const endedGroups = subjects.filter(haveAllLeft).map(({ id }) => id);
     const emptyAutoCreatedTopics = relevant && named === null ? await emptyAutoCreated(inquiry) : [];
+    const disconnectedMembers = (named === null ? [] : subjects).flatMap((subject) =>
+      subject.members.flatMap(({ memberId }) =>
+        noteOf(subject, memberId)?.fate.closedBy === 'client' ? memberId : [],
+      ),
+    );
     const context = {
+      ...(disconnectedMembers.length > 0 && { disconnectedMembers }),
       ...(endedGroups.length > 0 && { endedGroups }),
       ...(emptyAutoCreatedTopics.length > 0 && { emptyAutoCreatedTopics }),
     };

@@ -138,6 +138,10 @@ export const TYPES = {
       clusterId: { type: 'string' },
       nodeId: { type: 'integer' },
       incarnation: { type: 'string', description: 'Changes when the broker restarts.' },
+      hasQuorum: {
+        type: 'boolean',
+        description: 'Whether the broker knows an active controller. If not, its metadata is the last that it knows.',
+      },
       principal: { type: 'string', description: 'The principal that the authorizer checks for this client.' },
       securityProtocol: {
         type: 'string',
@@ -166,6 +170,7 @@ export const TYPES = {
       'clusterId',
       'nodeId',
       'incarnation',
+      'hasQuorum',
       'principal',
       'securityProtocol',
       'saslMechanisms',
@@ -420,6 +425,11 @@ export const TYPES = {
       cursor: {
         anyOf: [{ type: 'string' }, { type: 'null' }],
         description: 'Continues the copy, or is null if the copy is complete.',
+      },
+      startCursor: {
+        type: 'string',
+        description:
+          'Only the first step of a dry run has this. A copy that begins with it as its `cursor` reads exactly the counted range.',
       },
     },
     required: ['copied', 'scanned', 'failures', 'notes', 'remaining', 'cursor'],
@@ -900,7 +910,7 @@ export const TYPES = {
       lag: {
         anyOf: [{ type: 'integer' }, { type: 'null' }],
         description:
-          "The number of offsets from the next record that the group has to process to the end. It is 0 if only transaction markers and aborted records are left. A share group's lag leaves out accepted, rejected and archived records.",
+          "The number of offsets from the next record that the group has to process to the end. It is 0 if only transaction markers and aborted records are left. A share group's lag leaves out accepted, rejected and archived records. Without a commit, it counts from where the group started. If the broker has not seen that, it is `null` while the group has members, and otherwise counts from the log's start.",
       },
       memberId: {
         anyOf: [{ type: 'string' }, { type: 'null' }],
@@ -1569,6 +1579,12 @@ export const TYPES = {
         type: 'string',
         description: 'The findings for a terminal or a test report, one on each line. It is empty if there are none.',
       },
+      disconnectedMembers: {
+        type: 'array',
+        items: { type: 'string' },
+        description:
+          'With `group`, the IDs of its members whose clients have disconnected without leaving. It is absent if there are none.',
+      },
       endedGroups: {
         type: 'array',
         items: { type: 'string' },
@@ -1665,10 +1681,14 @@ export const TYPES = {
       committed: {
         anyOf: [{ type: 'integer' }, { type: 'null' }],
         description:
-          'The sum of the committed offsets, whose growth gives the rate of reads. It is null if there are none.',
+          'The sum of the committed offsets, whose growth gives the rate of reads. It is null if there are none. A partition without a commit adds the offset at which the group was seen to start.',
+      },
+      partitionCount: {
+        type: 'integer',
+        description: 'The number of partitions in that sum. Sums of different partitions give no rate.',
       },
     },
-    required: ['topic', 'lag', 'committed'],
+    required: ['topic', 'lag', 'committed', 'partitionCount'],
   },
   FlowGroup: {
     type: 'object',

@@ -116,6 +116,11 @@ function detach({ peer, response, interrupted }: Exchange): void {
   peer.detach();
 }
 
+/** A launcher's control port also serves while all brokers are down. */
+function hasQuorum(cluster: ServingNode['cluster']): boolean {
+  return cluster.brokerIds().length > 0 && cluster.home.quorum.leaderId !== null;
+}
+
 export class RequestHandler implements ExchangeHandler {
   readonly #options: RequestHandlerOptions;
   readonly #node: ServingNode;
@@ -160,6 +165,7 @@ export class RequestHandler implements ExchangeHandler {
         clusterId,
         nodeId: this.#node.nodeId,
         incarnation: this.#incarnation,
+        hasQuorum: hasQuorum(this.#node.cluster),
         principal: caller === 'owner' ? peer.principal : caller.principal,
         securityProtocol: peer.securityProtocol,
         saslMechanisms: access.saslMechanisms(peer),

@@ -31,6 +31,8 @@ export interface ApiIndex {
   readonly nodeId: number;
   /** Changes when the broker restarts. */
   readonly incarnation: string;
+  /** Whether the broker knows an active controller. If not, its metadata is the last that it knows. */
+  readonly hasQuorum: boolean;
   /** The principal that the authorizer checks for this client. */
   readonly principal: string;
   /** The security protocol of the listener that served the request, such as SASL_SSL. */

@@ -512,9 +512,10 @@ class PlainApi(BaseApi):
 
         Args:
             transactional_id: Aborts the transaction of this ID, and fences its producer.
-            topic: The topic of a hanging transaction, instead of transactional_id.
-            partition: The partition of the hanging transaction.
-            start_offset: The first offset of the hanging transaction.
+            topic: The topic of a hanging transaction. With transactional_id, the call fails unless its transaction
+                is open at this position.
+            partition: The partition of that position.
+            start_offset: The first offset of the transaction in that partition.
         """
         self._port.call(
             "abortTransaction",

@@ -79,6 +79,8 @@ class Index:
     node_id: int
     incarnation: str
     """Changes when the broker restarts."""
+    has_quorum: bool
+    """Whether the broker knows an active controller. If not, its metadata is the last that it knows."""
     principal: str
     """The principal that the authorizer checks for this client."""
     security_protocol: str
@@ -189,6 +191,10 @@ class CopyStep:
     """The number of offsets that are left."""
     cursor: str | None
     """Continues the copy, or is None if the copy is complete."""
+    start_cursor: str | None = dataclasses.field(default=None, kw_only=True)
+    """Only the first step of a dry run has this. A copy that begins with it as its `cursor` reads exactly the counted
+    range.
+    """
 
 
 @dataclasses.dataclass(frozen=True)
@@ -563,6 +569,8 @@ class GroupPartition:
     lag: int | None
     """The number of offsets from the next record that the group has to process to the end. It is 0 if only transaction
     markers and aborted records are left. A share group's lag leaves out accepted, rejected and archived records.
+    Without a commit, it counts from where the group started. If the broker has not seen that, it is `None` while the
+    group has members, and otherwise counts from the log's start.
     """
     member_id: str | None
     """The member to which the partition is assigned. If members of a share group share it, this is the first of them.
@@ -1002,6 +1010,10 @@ class Explanation:
     """It leaves out the partitions whose fetches cannot be attributed to one group."""
     text: str
     """The findings for a terminal or a test report, one on each line. It is empty if there are none."""
+    disconnected_members: list[str] | None = dataclasses.field(default=None, kw_only=True)
+    """With `group`, the IDs of its members whose clients have disconnected without leaving. It is absent if there are
+    none.
+    """
     ended_groups: list[str] | None = dataclasses.field(default=None, kw_only=True)
     """The examined groups whose consumers have all left. It is absent if there are none."""
     empty_auto_created_topics: list[str] | None = dataclasses.field(default=None, kw_only=True)
@@ -1074,7 +1086,11 @@ class FlowRead:
     lag: int | None
     """The sum of the known lags, or None if there are none. It may count transaction markers and aborted records."""
     committed: int | None
-    """The sum of the committed offsets, whose growth gives the rate of reads. It is None if there are none."""
+    """The sum of the committed offsets, whose growth gives the rate of reads. It is None if there are none. A partition
+    without a commit adds the offset at which the group was seen to start.
+    """
+    partition_count: int
+    """The number of partitions in that sum. Sums of different partitions give no rate."""
 
 
 @dataclasses.dataclass(frozen=True)

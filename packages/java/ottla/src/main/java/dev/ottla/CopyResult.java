@@ -2,6 +2,7 @@
 package dev.ottla;
 
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The outcome of a copy.
@@ -10,9 +11,12 @@ import java.util.List;
  * @param scanned The number of offsets that were passed.
  * @param failures The records on which the filter could not be evaluated. They are not copied.
  * @param notes Says which records were left out so far, and whether the default partitioner looks wrong.
+ * @param startCursor Only the first step of a dry run has this. A copy that begins with it as its {@code cursor} reads
+ * exactly the counted range.
  */
 public record CopyResult(
     long copied,
     long scanned,
     FilterFailures failures,
-    List<String> notes) {}
+    List<String> notes,
+    @Nullable String startCursor) {}

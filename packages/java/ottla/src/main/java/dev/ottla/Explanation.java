@@ -9,6 +9,8 @@ import java.util.List;
  * @param findings Problems come before facts.
  * @param positions It leaves out the partitions whose fetches cannot be attributed to one group.
  * @param text The findings for a terminal or a test report, one on each line. It is empty if there are none.
+ * @param disconnectedMembers With {@code group}, the IDs of its members whose clients have disconnected without
+ * leaving. It is absent if there are none.
  * @param endedGroups The examined groups whose consumers have all left. It is absent if there are none.
  * @param emptyAutoCreatedTopics The empty topics that a Metadata request auto-created with shortcuts on. It needs
  * {@code relevant} and no {@code group}, and is absent if there are none.
@@ -17,5 +19,6 @@ public record Explanation(
     List<Finding> findings,
     List<FetchPosition> positions,
     String text,
+    List<String> disconnectedMembers,
     List<String> endedGroups,
     List<String> emptyAutoCreatedTopics) {}

@@ -9,9 +9,11 @@ import org.jspecify.annotations.Nullable;
  * @param lag The sum of the known lags, or null if there are none. It may count transaction markers and aborted
  * records.
  * @param committed The sum of the committed offsets, whose growth gives the rate of reads. It is null if there are
- * none.
+ * none. A partition without a commit adds the offset at which the group was seen to start.
+ * @param partitionCount The number of partitions in that sum. Sums of different partitions give no rate.
  */
 public record FlowRead(
     String topic,
     @Nullable Long lag,
-    @Nullable Long committed) {}
+    @Nullable Long committed,
+    int partitionCount) {}

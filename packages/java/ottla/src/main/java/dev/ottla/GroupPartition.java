@@ -11,7 +11,8 @@ import org.jspecify.annotations.Nullable;
  * @param endOffset {@code null} if the partition has no leader. Its lag is then unknown too.
  * @param lag The number of offsets from the next record that the group has to process to the end. It is 0 if only
  * transaction markers and aborted records are left. A share group's lag leaves out accepted, rejected and archived
- * records.
+ * records. Without a commit, it counts from where the group started. If the broker has not seen that, it is {@code
+ * null} while the group has members, and otherwise counts from the log's start.
  * @param memberId The member to which the partition is assigned. If members of a share group share it, this is the
  * first of them.
  */

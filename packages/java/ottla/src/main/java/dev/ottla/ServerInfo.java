@@ -9,6 +9,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param name The values are {@code Ottla}.
  * @param incarnation Changes when the broker restarts.
+ * @param hasQuorum Whether the broker knows an active controller. If not, its metadata is the last that it knows.
  * @param principal The principal that the authorizer checks for this client.
  * @param securityProtocol The security protocol of the listener that served the request, such as SASL_SSL.
  * @param saslMechanisms The SASL mechanisms that this listener enables.
@@ -24,6 +25,7 @@ public record ServerInfo(
     String clusterId,
     int nodeId,
     String incarnation,
+    boolean hasQuorum,
     String principal,
     String securityProtocol,
     List<String> saslMechanisms,
