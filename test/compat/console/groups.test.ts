@@ -155,7 +155,7 @@ describe.skipIf(browser.kind === 'missing')(suiteTitle("the console's groups", b
       const position = page.getByLabel('Position');
       await button(page, 'Seek orders-1').click();
       await position.selectOption('offset');
-      await page.getByRole('spinbutton').fill('7');
+      await page.getByRole('textbox', { name: 'Offset' }).fill('7');
       await page.getByText('In orders-1, the group continues at this offset').waitFor();
       await look('group-seek');
       await submit(page, 'Seek');
@@ -192,7 +192,7 @@ describe.skipIf(browser.kind === 'missing')(suiteTitle("the console's groups", b
       await button(page, 'Seek').press('Enter');
       if (index === ids.length - 1) {
         await page.getByLabel('Position').selectOption('offset');
-        await page.getByRole('spinbutton').fill('5');
+        await page.getByRole('textbox', { name: 'Offset' }).fill('5');
         await page.keyboard.press('Enter');
         await page.getByText('Offset 5 is outside orders-0').waitFor();
         await screenshots(page, 'group-long-id');

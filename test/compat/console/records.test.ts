@@ -92,7 +92,6 @@ describe.skipIf(browser.kind === 'missing')(suiteTitle("the console's records", 
       `No matches No key, value or header contains “${HOSTILE_SHOWN}”.`,
     ]);
     await page.getByRole('searchbox').fill('"id": 119');
-    await button(page, 'Search for "id":119').click();
     await expectTexts(keysOf(page)).toEqual(['order-119']);
     await page.getByRole('searchbox').fill('NEEDLE');
     await expectTexts(keysOf(page)).toEqual(['order-9', 'order-4']);

@@ -1,0 +1,97 @@
+import { describe, expect, onTestFinished, test } from 'vitest';
+import { Broker } from '../../../src/index.ts';
+import {
+  browser,
+  buttonOf,
+  closeDialog,
+  expectTexts,
+  openConsole,
+  rowsOf,
+  screenshots,
+} from '../../support/clients/browser.ts';
+import { startTestkit } from '../../support/clusters/front-ends.ts';
+import { suiteTitle } from '../../support/toolchain.ts';
+import { field, valuesOf } from './tools/records-page.ts';
+
+const topics = [{ name: 'orders', records: [{ value: 'first' }] }];
+
+describe.skipIf(browser.kind === 'missing')(suiteTitle('the console during an outage', browser), () => {
+  test('says on each page that there is no quorum', async () => {
+    const cluster = await startTestkit('cluster', { topics: [{ name: 'orders', partitions: 3 }] });
+    await cluster.seek('billing', { topic: 'orders', to: 'earliest' });
+    const page = await openConsole(cluster, '#/cluster?tab=partitions', { expectedErrors: /status of [45]\d\d/ });
+    await expectTexts(rowsOf(page, 'Partitions')).toHaveLength(3);
+    await Promise.all([cluster.kill(2), cluster.kill(3)]);
+    await expectTexts(rowsOf(page, 'Partitions').locator('td:nth-child(6)')).toEqual(Array(3).fill('unknown'));
+    for (const view of ['cluster', '', 'topics', 'topics/orders', 'groups', 'groups/billing', 'schemas', 'clients']) {
+      await page.evaluate(`location.hash = '#/${view}'`);
+      await page.getByText('The cluster has no quorum').waitFor();
+      await expectTexts(page.getByText('Loading…')).toEqual([]);
+      await screenshots(page, `no-quorum-${view.replace('/', '-')}`);
+    }
+    await cluster.restart(2);
+    await page.getByText('The cluster has no quorum').waitFor({ state: 'detached' });
+    await page.close();
+  });
+
+  test('keeps the drafts of a record and a schema across a restart', async () => {
+    const first = await Broker.start({ port: 0, ephemeral: true, topics });
+    onTestFinished(() => first.stop());
+    const options = { expectedErrors: /net::ERR_|status of (404|503)/ };
+    const [record, schema] = [
+      await openConsole(first, '#/topics/orders', options),
+      await openConsole(first, '#/schemas', options),
+    ];
+    await buttonOf(record, 'Produce').click();
+    await record.getByRole('textbox', { name: 'Value', exact: true }).fill('draft');
+    await buttonOf(schema, 'Register schema').click();
+    await field(schema, 'Subject').fill('orders-key');
+    await schema.locator('dialog textarea').fill('"string"');
+
+    await first.stop();
+    for (const page of [record, schema]) await page.getByText('The page reconnects').waitFor();
+    const second = await Broker.start({ port: Number(first.bootstrapServers.split(':')[1]), ephemeral: true, topics });
+    onTestFinished(() => second.stop());
+    for (const page of [record, schema]) await page.getByText('The broker restarted').waitFor();
+    await closeDialog(record, 'Produce');
+    await expectTexts(valuesOf(record)).toEqual(['draft', 'first']);
+    await closeDialog(schema, 'Register');
+    expect(await second.schemas()).toMatchObject([{ subject: 'orders-key' }]);
+    for (const page of [record, schema]) await page.close();
+  });
+
+  test('shows the failure of a dialog that was closed, and says when an outcome is unknown', async () => {
+    const kafka = await startTestkit('broker', {
+      topics: [{ name: 'orders', configs: { 'cleanup.policy': 'compact' } }],
+    });
+    const page = await openConsole(kafka, '#/topics/orders', { expectedErrors: /net::ERR_|status of 4\d\d/ });
+    const dialog = page.getByRole('dialog');
+    await page.route('**/records', (route) => page.keyboard.press('Escape').then(() => route.continue()), { times: 1 });
+    await buttonOf(page, 'Produce').click();
+    await closeDialog(page, 'Produce');
+    await page.getByText(/^Produce to orders: .*key/).waitFor();
+    await screenshots(page, 'closed-dialog');
+
+    await page.route('**/records', (route) => route.fetch().then(() => route.abort()), { times: 1 });
+    await buttonOf(page, 'Produce').click();
+    await dialog.getByRole('textbox', { name: 'Key', exact: true }).fill('key');
+    await buttonOf(dialog, 'Produce').click();
+    await dialog.getByText('it is unknown whether this was done').waitFor();
+    expect(await kafka.records('orders')).toHaveLength(1);
+    await page.close();
+  });
+
+  test('says that its data is stale when the password has changed', async () => {
+    const kafka = await startTestkit('broker', { topics, users: [{ username: 'admin', password: 'secret' }] });
+    const httpCredentials = { username: 'carol', password: 'old' };
+    await kafka.setUser('carol', { password: 'old' });
+    const page = await openConsole(kafka, '#/topics/orders', { httpCredentials, expectedErrors: /status of 401/ });
+    await expectTexts(valuesOf(page)).toEqual(['first']);
+    await kafka.setUser('carol', { password: 'new' });
+    await page.getByText('The broker no longer accepts this login').waitFor();
+    await screenshots(page, 'password-changed');
+    await kafka.setUser('carol', { password: 'old' });
+    await page.getByText('The broker no longer accepts this login').waitFor({ state: 'detached' });
+    await page.close();
+  });
+});
