@@ -21,7 +21,7 @@ async function submit(page: Page): Promise<void> {
   await page.locator('dialog').waitFor({ state: 'detached' });
 }
 
-async function producerOf({ bootstrapServers }: { bootstrapServers: string }, clientId = 'shop') {
+async function producerOf({ bootstrapServers }: { bootstrapServers: string }, clientId?: string) {
   const client = new Kafka({ clientId, brokers: bootstrapServers.split(','), logLevel: logLevel.NOTHING });
   const producer = client.producer({ createPartitioner: Partitioners.DefaultPartitioner });
   onTestFinished(() => producer.disconnect());

@@ -17,11 +17,11 @@ const START_MS = Date.UTC(2020, 0, 1);
 /** A poll that is in flight while its group is deleted finds no group. */
 const DELETED_GROUP = /status of 404.*\/groups\//;
 
-/** Ten records for each of three partitions, a minute apart. */
+/** Ten records for each of three partitions, a minute apart, except that the last ones are late. */
 const ORDERS = Array.from({ length: 30 }, (_, index) => ({
   value: 'order',
   partition: index % 3,
-  timestamp: START_MS + Math.floor(index / 3) * 60_000,
+  timestamp: START_MS + (Math.floor(index / 3) % 9) * 60_000,
 }));
 
 const link = (page: Page, name: string) => page.getByRole('main').getByRole('link', { name, exact: true });

@@ -29,6 +29,8 @@ describe.skipIf(browser.kind === 'missing')(suiteTitle('the console during an ou
       await expectTexts(page.getByText('Loading…')).toEqual([]);
       await screenshots(page, `no-quorum-${view.replace('/', '-')}`);
     }
+    await page.evaluate("location.hash = '#/cluster'");
+    await expectTexts(page.locator('.stats dd')).toEqual(['1 of 3', 'none', '53', 'unknown', 'unknown']);
     await cluster.restart(2);
     await page.getByText('The cluster has no quorum').waitFor({ state: 'detached' });
     await page.close();

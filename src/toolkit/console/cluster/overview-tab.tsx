@@ -30,6 +30,7 @@ export function OverviewTab({
   const { data: partitions, error } = usePoll((signal) => call('listPartitions', {}, signal), { everyMs: 2000 });
 
   const problems = (health: Health, tone: string): JSX.Element | string => {
+    if (activeController === null) return <span class="muted">unknown</span>;
     const count = partitions?.filter((partition) => healthOf(partition) === health).length;
     if (!count) return formatCount(count);
     return (

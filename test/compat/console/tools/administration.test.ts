@@ -18,7 +18,7 @@ import { suiteTitle } from '../../../support/toolchain.ts';
 const { Kafka, logLevel, Partitioners } = kafkajs;
 
 const START_MS = Date.UTC(2020, 0, 1, 9);
-/** Each of two partitions has ten records, a minute apart. */
+/** Each of two partitions has ten records, a minute apart, except that the last ones are late. */
 const ORDERS = {
   name: 'orders',
   partitions: 2,
@@ -26,7 +26,7 @@ const ORDERS = {
   records: Array.from({ length: 20 }, (_, index) => ({
     value: `order ${index}`,
     partition: index % 2,
-    timestamp: START_MS + Math.floor(index / 2) * 60_000,
+    timestamp: START_MS + (Math.floor(index / 2) % 9) * 60_000,
   })),
 };
 const REFUNDS = { name: 'refunds', records: [{ value: 'a' }] };
