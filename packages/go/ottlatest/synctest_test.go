@@ -27,6 +27,6 @@ func TestAFailedTestWithAFakeClockLogsOnlyItsOwnEvents(t *testing.T) {
 	}
 	t.Parallel()
 	output, _ := asChild(t).CombinedOutput()
-	contains(t, string(output), "topic own-past", "topic own-future")
-	equal(t, strings.Contains(string(output), "other-"), false)
+	contains(t, string(output), "topic own-past", "topic own-future", "own-past +1", "other-past +0")
+	equal(t, strings.Contains(string(output), "topic other-"), false)
 }
