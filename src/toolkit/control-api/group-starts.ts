@@ -32,7 +32,11 @@ export const readStarts: NodeOperation<null, { lookups: Lookup[]; fetches: First
   worksWhileDown: true,
   run(node) {
     const { topicsById } = node.image();
-    const lookups = [...node.lasting(GroupNotes).claims.values()].map((claim): Lookup => {
+    // The fetches of a deleted topic are left out, so its lookups would claim those of a new topic with the same name.
+    const claims = [...node.lasting(GroupNotes).claims.values()].filter(
+      ({ topicId, isKept }) => isKept || topicsById.has(topicId),
+    );
+    const lookups = claims.map((claim): Lookup => {
       const { group, client, firstMs, lastMs, committedMs } = claim;
       // A commit also counts as a use of the claim, but no new reader follows it.
       const timesMs = [firstMs, committedMs === lastMs ? Math.max(firstMs, claim.foundMs) : lastMs] as const;
@@ -84,9 +88,17 @@ export function startAfter(
     if (index < 0) continue;
     const isUnanswered = (timeMs: number): boolean =>
       timeMs > (fetches[index - 1]?.timeMs ?? 0) && timeMs <= fetches[index]!.timeMs;
-    const count = 1 + lookups.filter(({ group, timesMs }) => group !== own.group && timesMs.some(isUnanswered)).length;
-    const candidates = fetches.slice(index, index + count);
-    if (candidates.length < count) continue;
+    const waiting = [own, ...lookups.filter(({ group, timesMs }) => group !== own.group && timesMs.some(isUnanswered))];
+    const newCount = waiting.filter(({ timesMs }) => isUnanswered(timesMs[0])).length;
+
+    // Only a first lookup is certain to cause a fetch, so a repeated one has no claim to the fetch of a later group.
+    const nextGroupMs = Math.min(
+      ...lookups.map(({ timesMs }) => timesMs[0]).filter((ms) => ms > fetches[index]!.timeMs),
+    );
+    const candidates = fetches
+      .slice(index, index + waiting.length)
+      .filter(({ timeMs }, position) => position < newCount || timeMs < nextGroupMs);
+    if (candidates.length < (lookupMs === own.timesMs[0] ? newCount : waiting.length)) continue;
     return candidates.every(({ offset }) => offset === candidates[0]!.offset) ? candidates[0]!.offset : undefined;
   }
   return undefined;

@@ -17,6 +17,13 @@ it.for([
   ['is unknown if simultaneous groups differ', [lookup('own', 5), lookup('other', 6)], { 7: 0, 8: 100 }, undefined],
   ['survives a rebalance without a new reader', [lookup('own', 5, 50)], { 6: 100 }, 100],
   ['moves with a member that starts again', [lookup('own', 5, 50)], { 6: 100, 51: 130 }, 130],
+  ["follows another group's rebalance", [lookup('own', 60), lookup('other', 5, 50)], { 6: 100, 61: 0 }, 0],
+  [
+    'is not that of two groups that start after its rebalance',
+    [lookup('own', 5, 50), lookup('second', 60), lookup('third', 70)],
+    { 6: 100, 61: 0, 71: 0 },
+    100,
+  ],
 ] as const)("a group's start %s", ([, lookups, offsetsByTime, expected]) => {
   const fetches = Object.entries(offsetsByTime).map(([time, offset]) => ({ ...reader, timeMs: Number(time), offset }));
   expect(startAfter(lookups[0], lookups, fetches)).toBe(expected);
