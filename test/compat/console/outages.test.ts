@@ -62,6 +62,41 @@ describe.skipIf(browser.kind === 'missing')(suiteTitle('the console during an ou
     for (const page of [record, schema]) await page.close();
   });
 
+  test('keeps the drafts of a resent record and a new version when a restart replaces their originals', async () => {
+    const first = await Broker.start({ port: 0, ephemeral: true, topics });
+    onTestFinished(() => first.stop());
+    await first.registerSchema('orders-key', { schema: '"int"' });
+    const options = { expectedErrors: /net::ERR_|status of (400|404|503)/ };
+    const [record, schema] = [
+      await openConsole(first, '#/topics/orders?record=0:0', options),
+      await openConsole(first, '#/schemas/orders-key', options),
+    ];
+    await buttonOf(record, 'Edit and resend').click();
+    await record.getByRole('textbox', { name: 'Value', exact: true }).fill('draft');
+    await buttonOf(schema, 'New version').click();
+    await schema.locator('dialog textarea').fill('"long"');
+
+    await first.stop();
+    for (const page of [record, schema]) await page.getByText('The page reconnects').waitFor();
+    const port = Number(first.bootstrapServers.split(':')[1]);
+    const second = await Broker.start({ port, ephemeral: true });
+    onTestFinished(() => second.stop());
+    // A poll begins only after the page has shown the result of the previous one.
+    for (const [page, url] of [
+      [record, /topic-statistics/],
+      [schema, /orders-key/],
+    ] as const) {
+      for (let count = 0; count < 2; count++) await page.waitForResponse(url);
+      expect(await page.locator('dialog').count(), String(url)).toBe(1);
+    }
+    await second.createTopic('orders');
+    await closeDialog(record, 'Produce');
+    await expectTexts(valuesOf(record)).toEqual(['draft']);
+    await closeDialog(schema, 'Register');
+    expect(await second.schemas()).toMatchObject([{ subject: 'orders-key' }]);
+    for (const page of [record, schema]) await page.close();
+  });
+
   test('shows the failure of a dialog that was closed, and says when an outcome is unknown', async () => {
     const kafka = await startTestkit('broker', {
       topics: [{ name: 'orders', configs: { 'cleanup.policy': 'compact' } }],

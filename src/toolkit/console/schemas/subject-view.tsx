@@ -5,6 +5,7 @@ import type { SchemaDetails } from '../../public/schemas.ts';
 import { call, hasCode } from '../shell/api.ts';
 import { type Polled, usePoll } from '../shell/polling.ts';
 import { href, setQuery, useRoute, wholeNumberIn } from '../shell/route.ts';
+import { useKeptForDialog } from '../ui/dialog.tsx';
 import { formatCount } from '../ui/format.ts';
 import { Badge, Empty, Loaded, Page, Section, Stats } from '../ui/layout.tsx';
 import { CopyButton } from '../values/controls.tsx';
@@ -20,10 +21,11 @@ const POLL_INTERVAL_MS = 2000;
 
 export function SubjectView({ subject }: { subject: string }): JSX.Element {
   const [dialog, setDialog] = useState<'register' | 'compatibility' | 'delete' | null>(null);
-  const polled = usePoll((signal) => detailsOf({ subject }, signal), {
+  const current = usePoll((signal) => detailsOf({ subject }, signal), {
     everyMs: POLL_INTERVAL_MS,
     stopsOn: isRegistryOff,
   });
+  const polled = useKeptForDialog(current, ({ data }) => data?.subject);
   const close = (): void => setDialog(null);
 
   const actions = polled.data && (

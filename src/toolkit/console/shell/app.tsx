@@ -1,6 +1,6 @@
 /** The frame around every view: navigation, the state of the connection, and the choice of view. */
 import type { JSX } from 'preact';
-import { useEffect, useErrorBoundary, useRef, useState } from 'preact/hooks';
+import { useEffect, useErrorBoundary, useState } from 'preact/hooks';
 import { API_ROOT } from '../../control-api/http/routes.ts';
 import { ClientsView } from '../clients/clients-view.tsx';
 import { ClusterView } from '../cluster/cluster-view.tsx';
@@ -13,7 +13,7 @@ import { SecurityView } from '../security/security-view.tsx';
 import { TopicView } from '../topics/topic-view.tsx';
 import { TopicsView } from '../topics/topics-view.tsx';
 import { Confirmation } from '../ui/confirm.tsx';
-import { failureOfClosed, openDialogCount } from '../ui/dialog.tsx';
+import { failureOfClosed, useKeptForDialog } from '../ui/dialog.tsx';
 import { Empty, Notice, Page } from '../ui/layout.tsx';
 import { Text } from '../ui/text.tsx';
 import { Toast } from '../ui/toast.tsx';
@@ -38,10 +38,8 @@ export function App(): JSX.Element {
   const index = useStore(broker);
   const [section = '', name] = route.segments;
 
-  // A restart may have replaced all data, so the view starts again with no offsets or history from before it. That waits
-  // while a dialog is open, because it would lose what was typed.
-  const incarnation = useRef(index?.incarnation);
-  if (useStore(openDialogCount) === 0) incarnation.current = index?.incarnation;
+  // A restart may have replaced all data, so the view starts again with no offsets or history from before it.
+  const incarnation = useKeptForDialog(index?.incarnation, (id) => id);
 
   useEffect(() => void watchBroker(), []);
   useEffect(() => {
@@ -78,7 +76,7 @@ export function App(): JSX.Element {
         <ConnectionNotice />
         <QuorumNotice />
         <FailureNotice />
-        {index !== null && <View key={JSON.stringify([incarnation.current, section, name])} route={route} />}
+        {index !== null && <View key={JSON.stringify([incarnation, section, name])} route={route} />}
       </main>
       <Confirmation />
       <Toast />

@@ -7,6 +7,7 @@ import { RecordsTab } from '../records/records-tab.tsx';
 import { ApiError, call } from '../shell/api.ts';
 import { usePoll } from '../shell/polling.ts';
 import { href, useRoute } from '../shell/route.ts';
+import { useKeptForDialog } from '../ui/dialog.tsx';
 import { formatBytes, formatCompact, formatCount, plural } from '../ui/format.ts';
 import { Badge, Empty, Loaded, Page, Stats, Tabs } from '../ui/layout.tsx';
 import { askToDeleteTopic } from './delete-topic.tsx';
@@ -30,7 +31,8 @@ export function TopicView({ topic }: { topic: string }): JSX.Element {
   const [emptiedCount, setEmptiedCount] = useState(0);
 
   const [rates] = useState(() => new TopicRates());
-  const polled = usePoll((signal) => statisticsOf(topic, rates, signal), { key: topic });
+  const latest = usePoll((signal) => statisticsOf(topic, rates, signal), { key: topic });
+  const polled = useKeptForDialog(latest, ({ data }) => data?.id);
   const statistics = polled.data;
   const hasExisted = useRef(false);
   if (statistics) hasExisted.current = true;
@@ -96,18 +98,17 @@ export function TopicView({ topic }: { topic: string }): JSX.Element {
                   onClose={() => setEmptying(false)}
                 />
               )}
+              {isProducing && (
+                <ProduceDialog
+                  topic={topic}
+                  partitionCount={found.partitionCount}
+                  onClose={() => setProducing(false)}
+                />
+              )}
             </>
           )
         }
       </Loaded>
-      {/* A restart of an ephemeral broker deletes the topic, but must not delete the draft. */}
-      {isProducing && (
-        <ProduceDialog
-          topic={topic}
-          partitionCount={statistics?.partitionCount ?? 0}
-          onClose={() => setProducing(false)}
-        />
-      )}
     </Page>
   );
 }

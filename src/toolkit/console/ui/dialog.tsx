@@ -3,17 +3,28 @@ import { useLayoutEffect, useRef, useState } from 'preact/hooks';
 import { hasCode } from '../shell/api.ts';
 import { refresh } from '../shell/polling.ts';
 import type { Preview } from '../shell/preview.ts';
-import { Store } from '../shell/store.ts';
+import { Store, useStore } from '../shell/store.ts';
 import { ErrorNotice } from './layout.tsx';
 import { Text } from './text.tsx';
 
 export const STAY_OPEN = Symbol('stay open');
-export const openDialogCount = new Store(0);
+const openDialogCount = new Store(0);
 /** The failure of a dialog that was closed while its action was pending. The page shows it until it is dismissed. */
 export const failureOfClosed = new Store<string | null>(null);
 
 const UNKNOWN_OUTCOME =
   'A broker did not respond, so it is unknown whether this was done. Check that before you repeat it.';
+
+/**
+ * Returns `latest`, but keeps the previous value while a dialog is open and the identity differs. A view that replaced its
+ * content then would also remove the dialog, and with it what was typed.
+ */
+export function useKeptForDialog<Value>(latest: Value, identityOf: (value: Value) => unknown): Value {
+  const shown = useRef(latest);
+  const hasDialog = useStore(openDialogCount) > 0;
+  if (!hasDialog || identityOf(latest) === identityOf(shown.current)) shown.current = latest;
+  return shown.current;
+}
 
 export interface DialogProps {
   readonly title: string;
