@@ -445,8 +445,8 @@ type GroupOverview struct {
 	MemberCount *int `json:"memberCount"`
 	// Topics is the topics that the group subscribes to or has committed an offset for.
 	Topics []string `json:"topics"`
-	// Lag is the sum of the known lags, or nil if there are none. Unlike the lag of GroupDetails, it may count transaction
-	// markers and aborted records that precede the next record.
+	// Lag is the sum of the known lags, or nil if there are none, or if it is 0 while a start is unknown. Unlike the lag
+	// of GroupDetails, it may count transaction markers and aborted records that precede the next record.
 	Lag *int64 `json:"lag"`
 }
 
@@ -1312,7 +1312,8 @@ type FlowClient struct {
 // FlowRead is a group's progress in one topic.
 type FlowRead struct {
 	Topic string `json:"topic"`
-	// Lag is the sum of the known lags, or nil if there are none. It may count transaction markers and aborted records.
+	// Lag is the sum of the known lags, or nil if there are none, or if it is 0 while a start is unknown. It may count
+	// transaction markers and aborted records.
 	Lag *int64 `json:"lag"`
 	// Committed is the sum of the committed offsets, whose growth gives the rate of reads. It is nil if there are none. A
 	// partition without a commit adds the offset at which the group was seen to start.

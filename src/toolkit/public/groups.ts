@@ -16,8 +16,8 @@ export interface GroupOverview extends GroupSummary {
   /** The topics that the group subscribes to or has committed an offset for. */
   readonly topics: readonly string[];
   /**
-   * The sum of the known lags, or `null` if there are none. Unlike the lag of `GroupDetails`, it may count transaction
-   * markers and aborted records that precede the next record.
+   * The sum of the known lags, or `null` if there are none, or if it is 0 while a start is unknown. Unlike the lag of
+   * `GroupDetails`, it may count transaction markers and aborted records that precede the next record.
    */
   readonly lag: number | null;
 }

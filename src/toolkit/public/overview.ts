@@ -37,7 +37,7 @@ export interface FlowClient {
 /** A group's progress in one topic. */
 export interface FlowRead {
   readonly topic: string;
-  /** The sum of the known lags, or null if there are none. It may count transaction markers and aborted records. */
+  /** The sum of the known lags, or null if there are none, or if it is 0 while a start is unknown. It may count transaction markers and aborted records. */
   readonly lag: number | null;
   /**
    * The sum of the committed offsets, whose growth gives the rate of reads. It is null if there are none. A partition without

@@ -18,6 +18,7 @@ import { hasSubscribers } from './last-subscription.ts';
 import { batchesByCoordinator, type ListedBatch, listGroupsWithCoordinators } from './list-groups.ts';
 import { nextRecords } from './next-record.ts';
 import { partitionName } from './phrases.ts';
+import { sumOfLags } from './uncommitted-start.ts';
 
 type GroupWithLag = Omit<GroupOverview, 'topics'>;
 type Logs = ReadonlyMap<string, Log[]>;
@@ -54,7 +55,8 @@ async function measureOne(session: ClientSession, summary: GroupSummary): Promis
     if (error instanceof TestkitError && error.kafkaError !== null) return null;
     throw error;
   });
-  return { ...summary, memberCount: details?.members.length ?? null, lag: details?.lag ?? null };
+  const lag = details && sumOfLags(details.partitions.map((each) => each.lag));
+  return { ...summary, memberCount: details?.members.length ?? null, lag };
 }
 
 /** Leaves out the groups that have an error, or whose subscription is uncertain. */
@@ -73,14 +75,15 @@ async function measureBatch(
     .filter((group) => overviews === undefined || isSubscriptionCertain(group, logs, overviews));
 
   for (const { log, offset, lagMax } of groups.flatMap((group) => positionsOf(group, logs)))
-    if (offset < log.range!.endOffset && lagMax !== 0) log.positions.add(offset);
+    if (offset !== null && offset < log.range!.endOffset && lagMax !== 0) log.positions.add(offset);
   const lags = await lagsByPosition(client, [...logs.values()].flat());
   const measured = groups.map((group) => ({
     ...group.summary,
     memberCount: group.membership!.members.length,
-    lag: positionsOf(group, logs).reduce(
-      (sum, { log, offset, lagMax }) => sum + Math.min(lags.get(log)!.get(offset) ?? 0, lagMax),
-      0,
+    lag: sumOfLags(
+      positionsOf(group, logs).map(({ log, offset, lagMax }) =>
+        offset === null ? null : Math.min(lags.get(log)!.get(offset) ?? 0, lagMax),
+      ),
     ),
   }));
   return [...measured, ...reported.map(({ topics, ...group }) => group)];

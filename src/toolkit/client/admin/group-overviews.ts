@@ -20,7 +20,7 @@ import { partitionName } from './phrases.ts';
 import { describeShareGroups } from './share-group.ts';
 import { type Progress, shareProgressOfAll } from './share-offsets.ts';
 import { describeStreamsGroups } from './streams-group.ts';
-import { uncommittedStart } from './uncommitted-start.ts';
+import { sumOfLags, uncommittedStart } from './uncommitted-start.ts';
 
 /** Only a position this close to the end is checked for having nothing but markers and aborted records left. */
 const SCANNED_LAG_MAX = 100;
@@ -140,18 +140,19 @@ export async function findCaughtUpOffsets(
   logs: ReadonlyMap<string, Log[]>,
 ): Promise<void> {
   const notePositions = (group: DescribedGroup): void => {
-    for (const { log, offset } of positionsOf(group, logs)) if (offset < log.caughtUpOffset) log.positions.add(offset);
+    for (const { log, offset } of positionsOf(group, logs))
+      if (offset !== null && offset < log.caughtUpOffset) log.positions.add(offset);
   };
   await runTimeSliced(mapInSteps(groups, notePositions), timeSlices(session));
   await skipUnreadableTails(session.client, [...logs.values()].flat());
 }
 
-/** Returns where the group continues in each of its partitions that has a leader, if that is known. */
+/** Returns where the group continues in each of its partitions that has a leader. The offset is null if that is unknown. */
 export function positionsOf(
   group: DescribedGroup,
   logs: ReadonlyMap<string, Log[]>,
   topics = topicsOf(group),
-): { log: Log; offset: number; lagMax: number }[] {
+): { log: Log; offset: number | null; lagMax: number }[] {
   if (group.offsets === undefined) return [];
   const positions = [];
   for (const topic of topics) {
@@ -164,7 +165,7 @@ export function positionsOf(
         (progress?.offset ?? null) === null && group.summary.type !== 'share'
           ? uncommittedStart(group.membership ?? { members: [] }, group.starts?.get(partitionName(log)), log.range)
           : Math.max(progress?.offset ?? 0, log.range.startOffset);
-      if (offset !== null) positions.push({ log, offset, lagMax: progress?.lagMax ?? Number.POSITIVE_INFINITY });
+      positions.push({ log, offset, lagMax: progress?.lagMax ?? Number.POSITIVE_INFINITY });
     }
   }
   return positions;
@@ -191,16 +192,17 @@ async function skipUnreadableTails(client: ClusterClient, logs: readonly Log[]):
   }
 }
 
-/** Returns the sum of the known lags in these topics, or null if there are none. */
+/** Returns the total lag in these topics, or null if none of their partitions has a leader. */
 export function totalLag(
   group: DescribedGroup,
   logs: ReadonlyMap<string, Log[]>,
   topics = topicsOf(group),
 ): number | null {
-  const lags = positionsOf(group, logs, topics).map(({ log, offset, lagMax }) =>
-    offset < log.caughtUpOffset ? Math.min(log.range!.endOffset - offset, lagMax) : 0,
-  );
-  return lags.length === 0 ? null : lags.reduce((sum, lag) => sum + lag);
+  const lags = positionsOf(group, logs, topics).map(({ log, offset, lagMax }) => {
+    if (offset === null) return null;
+    return offset < log.caughtUpOffset ? Math.min(log.range!.endOffset - offset, lagMax) : 0;
+  });
+  return lags.length === 0 ? null : sumOfLags(lags);
 }
 
 function overviewOf(group: DescribedGroup, logs: ReadonlyMap<string, Log[]>): GroupOverview {

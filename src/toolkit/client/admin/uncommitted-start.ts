@@ -14,3 +14,9 @@ export function uncommittedStart(
   if (seenOffset === undefined && members.length > 0 && startOffset < endOffset) return null;
   return Math.min(endOffset, Math.max(seenOffset ?? 0, startOffset));
 }
+
+/** Adds the known lags. If one is unknown, a sum of 0 would claim that the group has caught up, so the result is then null. */
+export function sumOfLags(lags: readonly (number | null)[]): number | null {
+  const sum = lags.reduce<number>((total, lag) => total + (lag ?? 0), 0);
+  return sum === 0 && lags.includes(null) ? null : sum;
+}

@@ -1,4 +1,5 @@
 /** The lag of a group over time. The broker keeps no history, so it begins when the page is opened. */
+import { sumOfLags } from '../../client/admin/uncommitted-start.ts';
 import type { GroupDetails } from '../../public/groups.ts';
 
 export interface LagSample {
@@ -12,9 +13,8 @@ export interface LagSample {
 const PARTITIONS_PER_SAMPLE = 100;
 export const CHARTED_PARTITIONS = 6;
 
-/** Returns null if the lag of no partition is known. */
-export function totalLag({ partitions, lag }: GroupDetails): number | null {
-  return partitions.some((each) => each.lag !== null) ? lag : null;
+export function totalLag({ partitions }: GroupDetails): number | null {
+  return partitions.length === 0 ? null : sumOfLags(partitions.map(({ lag }) => lag));
 }
 
 export function lagSample(group: GroupDetails, timeMs: number): LagSample {

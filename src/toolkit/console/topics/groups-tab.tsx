@@ -1,5 +1,6 @@
 /** The groups that read a topic, with their lag in that topic alone. */
 import type { JSX } from 'preact';
+import { sumOfLags } from '../../client/admin/uncommitted-start.ts';
 import type { GroupOverview } from '../../public/groups.ts';
 import { GROUP_COLUMNS } from '../groups/groups-view.tsx';
 import { Lag } from '../groups/lag-tab.tsx';
@@ -60,8 +61,8 @@ async function groupsOf(topic: string, signal: AbortSignal): Promise<TopicGroup[
     // A group that was deleted in the meantime must not hide the others.
     const details = await call('describeGroup', { group: group.id }, signal).catch(() => signal.throwIfAborted());
     if (details === undefined) continue;
-    const lags = details.partitions.flatMap((each) => (each.topic === topic ? (each.lag ?? []) : []));
-    group.lag = lags.length === 0 ? null : lags.reduce((sum, lag) => sum + lag);
+    const lags = details.partitions.flatMap((each) => (each.topic === topic ? [each.lag] : []));
+    group.lag = lags.length === 0 ? null : sumOfLags(lags);
     group.includesOtherTopics = false;
   }
   return groups;

@@ -851,7 +851,7 @@ export const TYPES = {
       lag: {
         anyOf: [{ type: 'integer' }, { type: 'null' }],
         description:
-          'The sum of the known lags, or `null` if there are none. Unlike the lag of `GroupDetails`, it may count transaction markers and aborted records that precede the next record.',
+          'The sum of the known lags, or `null` if there are none, or if it is 0 while a start is unknown. Unlike the lag of `GroupDetails`, it may count transaction markers and aborted records that precede the next record.',
       },
     },
     required: ['id', 'type', 'protocolType', 'state', 'memberCount', 'topics', 'lag'],
@@ -1676,7 +1676,7 @@ export const TYPES = {
       lag: {
         anyOf: [{ type: 'integer' }, { type: 'null' }],
         description:
-          'The sum of the known lags, or null if there are none. It may count transaction markers and aborted records.',
+          'The sum of the known lags, or null if there are none, or if it is 0 while a start is unknown. It may count transaction markers and aborted records.',
       },
       committed: {
         anyOf: [{ type: 'integer' }, { type: 'null' }],

@@ -1,4 +1,5 @@
 import { expect, it, onTestFinished } from 'vitest';
+import { totalLag } from '../../../../src/toolkit/console/groups/lag-history.ts';
 import { clientCli, outputOf } from '../../../support/clients/client-cli.ts';
 import { securedClient } from '../../../support/clients/secured-client.ts';
 import { startTestkit } from '../../../support/clusters/front-ends.ts';
@@ -60,8 +61,28 @@ it('is unknown while a member has not fetched, and counts from the start for a g
   expect(await lags()).toEqual([0, null, null]);
   const cli = clientCli('--bootstrap', kafka.bootstrapServers);
   expect(await outputOf(cli('groups describe billing', { isTerminal: true }))).toMatch(/^lag +unknown$/m);
+  expect(await outputOf(cli('groups'))).toMatch(/^billing\s.*\s-$/m);
+  const { json: overviews } = await call(kafka.bootstrapServers, 'GET /api/v1/group-overviews');
+  expect(overviews).toMatchObject([{ id: 'billing', lag: null }]);
+  expect(totalLag(await kafka.group('billing'))).toBeNull();
   await consumer.disconnect();
   expect(await lags()).toEqual([0, 100, 100]);
+});
+
+it('is unknown in the list of a broker without the HTTP API', async () => {
+  const kafka = await startTestkit('broker', { topics: [ORDERS], config: { 'ottla.http.enable': false } });
+  await startMember(kafka.bootstrapServers, 'stuck', ['orders'], { fromBeginning: true, autoCommit: false });
+  expect(await outputOf(clientCli('--bootstrap', kafka.bootstrapServers)('groups'))).toMatch(/^stuck\s.*\s-$/m);
+});
+
+it('ignores the groups that read a deleted topic of the same name', async () => {
+  const kafka = await startTestkit('broker', { topics: [ORDERS] });
+  await (await startMember(kafka.bootstrapServers, 'earlier', ['orders'])).disconnect();
+  await kafka.deleteTopic('orders');
+  await kafka.createTopic('orders', { partitions: 3 });
+  await kafka.produce('orders', ORDERS.records);
+  await (await startMember(kafka.bootstrapServers, 'later', ['orders'])).disconnect();
+  expect((await kafka.group('later')).partitions.map(({ lag }) => lag)).toEqual([0, 0, 0]);
 });
 
 it('seeks every subscribed topic, also one without a commit', async () => {

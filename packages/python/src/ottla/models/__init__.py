@@ -517,8 +517,8 @@ class GroupOverview:
     topics: list[str]
     """The topics that the group subscribes to or has committed an offset for."""
     lag: int | None
-    """The sum of the known lags, or `None` if there are none. Unlike the lag of `GroupDetails`, it may count
-    transaction markers and aborted records that precede the next record.
+    """The sum of the known lags, or `None` if there are none, or if it is 0 while a start is unknown. Unlike the lag of
+    `GroupDetails`, it may count transaction markers and aborted records that precede the next record.
     """
 
 
@@ -1084,7 +1084,9 @@ class FlowRead:
 
     topic: str
     lag: int | None
-    """The sum of the known lags, or None if there are none. It may count transaction markers and aborted records."""
+    """The sum of the known lags, or None if there are none, or if it is 0 while a start is unknown. It may count
+    transaction markers and aborted records.
+    """
     committed: int | None
     """The sum of the committed offsets, whose growth gives the rate of reads. It is None if there are none. A partition
     without a commit adds the offset at which the group was seen to start.

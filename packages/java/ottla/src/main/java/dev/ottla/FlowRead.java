@@ -6,8 +6,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * A group's progress in one topic.
  *
- * @param lag The sum of the known lags, or null if there are none. It may count transaction markers and aborted
- * records.
+ * @param lag The sum of the known lags, or null if there are none, or if it is 0 while a start is unknown. It may count
+ * transaction markers and aborted records.
  * @param committed The sum of the committed offsets, whose growth gives the rate of reads. It is null if there are
  * none. A partition without a commit adds the offset at which the group was seen to start.
  * @param partitionCount The number of partitions in that sum. Sums of different partitions give no rate.

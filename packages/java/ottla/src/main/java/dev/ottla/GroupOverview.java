@@ -13,8 +13,9 @@ import org.jspecify.annotations.Nullable;
  * @param state Kafka's name of the state, such as {@code Stable} or {@code Empty}.
  * @param memberCount {@code null} if the group could not be described.
  * @param topics The topics that the group subscribes to or has committed an offset for.
- * @param lag The sum of the known lags, or {@code null} if there are none. Unlike the lag of {@code GroupDetails}, it
- * may count transaction markers and aborted records that precede the next record.
+ * @param lag The sum of the known lags, or {@code null} if there are none, or if it is 0 while a start is unknown.
+ * Unlike the lag of {@code GroupDetails}, it may count transaction markers and aborted records that precede the next
+ * record.
  */
 public record GroupOverview(
     String id,
