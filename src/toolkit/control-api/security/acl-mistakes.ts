@@ -14,6 +14,8 @@ export function certainMistake(acls: readonly Acl[]): string | null {
     if (/^user:/i.test(principal) && !principal.startsWith('User:')) return notOfLogin(principal);
     if (principal.includes(',') && !principal.includes('='))
       return `${quoted(principal)} is one principal, and not a list.`;
+    if (principal.includes(WILDCARD) && !principal.endsWith(`:${WILDCARD}`) && !principal.includes('='))
+      return `The * in ${quoted(principal)} is not a wildcard. Name each user, or use User:* for all users.`;
     const padded = [principal.slice(principal.indexOf(':') + 1), name].find((text) => text !== text.trim());
     if (padded !== undefined) return `The spaces around ${quoted(padded)} are part of the name.`;
     if (name === WILDCARD && patternType === 'LITERAL') continue;
