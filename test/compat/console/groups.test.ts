@@ -145,7 +145,7 @@ describe.skipIf(browser.kind === 'missing')(suiteTitle("the console's groups", b
       await consumer.disconnect();
       await link(page, 'Rebalances').click();
       const timeline = page.getByRole('list', { name: 'Rebalances' });
-      for (const text of [/rebalancing because member .* joined/, /missed its session timeout/, /left group/]) {
+      for (const text of [/rebalancing because member .* joined/, /administrator removed/, /left group/]) {
         await timeline.getByText(text).first().waitFor();
       }
       await look('group-rebalances');
