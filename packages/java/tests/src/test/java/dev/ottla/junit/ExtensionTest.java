@@ -11,7 +11,6 @@ import dev.ottla.KafkaRecord;
 import dev.ottla.NewRecord;
 import dev.ottla.NewTopic;
 import dev.ottla.Ottla;
-import dev.ottla.Seek;
 import dev.ottla.TopicSummary;
 import java.util.List;
 import java.util.Set;
@@ -184,7 +183,6 @@ class ExtensionTest {
     @Test
     void fails(Ottla kafka) {
       kafka.createTopic("evidence");
-      kafka.seek("crm", Seek.toLatest().topic("evidence"));
       kafka.fault(new FaultRule().api("Produce").topic("misspelled").error("NOT_ENOUGH_REPLICAS"));
       fail("on purpose");
     }
@@ -196,7 +194,7 @@ class ExtensionTest {
     assertEquals("on purpose", failure.getMessage());
     String events = failure.getSuppressed()[0].getMessage();
     assertTrue(events.startsWith("Ottla's report:\nWritten since this test began: "), events);
-    assertTrue(events.matches("(?s).*crm.*misspelled.*never hit.*topic-created: .*evidence.*"), events);
+    assertTrue(events.matches("(?s).*evidence \\+0.*misspelled.*never hit.*topic-created: .*evidence.*"), events);
   }
 
   @OttlaTest(config = "num.partitions")
