@@ -10,3 +10,8 @@ it("refuses a * in a user's name, but accepts the wildcard and a wildcard certif
   expect(mistakeOf('User:*')).toBeNull();
   expect(mistakeOf('User:CN=*.example.com')).toBeNull();
 });
+
+it('refuses a list of principals, but accepts a name with a comma', () => {
+  expect(mistakeOf('User:bob, User:carol')).toContain('not a list');
+  expect(mistakeOf('User:Doe, John')).toBeNull();
+});

@@ -5,15 +5,16 @@ import type { Acl } from '../../public/security.ts';
 /** Returns a warning about the first ACL that Kafka accepts, but that is unlikely to match what its author meant. */
 export function likelyMistake(acls: readonly Acl[]): string | null {
   const foreign = acls.find(({ principal }) => !principal.startsWith('User:'));
-  return foreign === undefined ? certainMistake(acls) : notOfLogin(foreign.principal);
+  if (foreign !== undefined) return notOfLogin(foreign.principal);
+  const list = acls.find(({ principal }) => principal.includes(',') && !principal.includes('='));
+  return list === undefined ? certainMistake(acls) : notOfList(list.principal);
 }
 
-/** Unlike `likelyMistake`, this accepts other types of principals, which a custom authorizer of Kafka may know. */
+/** Unlike `likelyMistake`, this accepts a comma in a name, and the types of principals that a custom authorizer may know. */
 export function certainMistake(acls: readonly Acl[]): string | null {
   for (const { principal, resourceType, resourceName: name, patternType } of acls) {
     if (/^user:/i.test(principal) && !principal.startsWith('User:')) return notOfLogin(principal);
-    if (principal.includes(',') && !principal.includes('='))
-      return `${quoted(principal)} is one principal, and not a list.`;
+    if (/,\s*User:/i.test(principal)) return notOfList(principal);
     if (principal.includes(WILDCARD) && !principal.endsWith(`:${WILDCARD}`) && !principal.includes('='))
       return `The * in ${quoted(principal)} is not a wildcard. Name each user, or use User:* for all users.`;
     const padded = [principal.slice(principal.indexOf(':') + 1), name].find((text) => text !== text.trim());
@@ -27,6 +28,10 @@ export function certainMistake(acls: readonly Acl[]): string | null {
     }
   }
   return null;
+}
+
+function notOfList(principal: string): string {
+  return `${quoted(principal)} is one principal, and not a list.`;
 }
 
 function notOfLogin(principal: string): string {
