@@ -1,5 +1,6 @@
 /** What a check needs of its brokers. */
 import { type BinaryFormat, formatBinary } from '../../base/binary-formats.ts';
+import { groupDetails } from '../client/admin/groups.ts';
 import type { ClientSession } from '../client/client-session.ts';
 import type { Case } from '../client/delivery/ledger.ts';
 import { Reader } from '../client/records/reader.ts';
@@ -15,6 +16,7 @@ import { expireMember } from '../control-api/time/expire-member.ts';
 import type { ChaosExperimentName } from '../public/chaos.ts';
 import type { KafkaEvent } from '../public/events.ts';
 import type { Explanation } from '../public/explain.ts';
+import type { GroupDetails } from '../public/groups.ts';
 import type { Backend } from '../public/operations.ts';
 import type { RecordData } from '../public/records.ts';
 
@@ -28,6 +30,8 @@ export interface CheckedCluster {
   readonly brokerCount: number;
   /** Returns all records. A key that fits `keyFormat` becomes its text, so that it matches the same ID in a field or a row. */
   read(topic: string, keyFormat?: BinaryFormat): Promise<RecordData[]>;
+  /** The lag includes the records that the group has skipped by starting at the end. */
+  group(id: string): Promise<GroupDetails>;
   /** Returns the run's ID. */
   startChaos(experiments: ChaosExperimentName[], application: Application): Promise<string>;
   /** Returns a clause with both durations, if the run held output for longer than the commit interval and saw no commit. */
@@ -54,6 +58,7 @@ export function checkedCluster(session: Session, backend: Backend): CheckedClust
     backend,
     brokerCount: session.cluster.memberIds().length,
     read: (topic, keyFormat) => readTopic(session, topic, keyFormat),
+    group: (id) => groupDetails(session, id),
     startChaos: async (experiments, application) =>
       (await startChaos(session, { experiments, crash: true }, application)).id,
     outlastedInterval: (id) => outlastedInterval(session, id),

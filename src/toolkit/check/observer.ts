@@ -55,10 +55,8 @@ export class Observer {
   }
 
   async groups(): Promise<GroupDetails[]> {
-    const { backend } = this.#subject.cluster;
-    const described = (await backend('listGroups', {})).map(({ id }) =>
-      backend('describeGroup', { group: id }).catch(ignoreMissing),
-    );
+    const { cluster } = this.#subject;
+    const described = (await cluster.backend('listGroups', {})).map(({ id }) => cluster.group(id).catch(ignoreMissing));
     return (await Promise.all(described)).flat();
   }
 

@@ -180,6 +180,8 @@ export class ModelCluster implements CheckedCluster {
 
   readonly backend = async (name, input) => this.#operations[name](input);
 
+  readonly group = () => this.backend('describeGroup', {});
+
   async read(topic: string) {
     return PARTITIONS.flatMap((partition) => this.log(topic, partition));
   }

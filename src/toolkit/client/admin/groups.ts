@@ -13,11 +13,20 @@ import { lagOf } from './lag.ts';
 import { existingGroup } from './membership.ts';
 import { membersPhrase } from './phrases.ts';
 
-export function describeGroup({ client }: ClientSession, input: Input<'describeGroup'>): Promise<GroupDetails> {
+export function describeGroup(session: ClientSession, { group }: Input<'describeGroup'>): Promise<GroupDetails> {
+  return groupDetails(session, group, { fromStarts: true });
+}
+
+/** By default, this has the strict lag of a wait, in which the records that a group has skipped still count. */
+export function groupDetails(
+  { client }: ClientSession,
+  groupId: string,
+  { fromStarts = false } = {},
+): Promise<GroupDetails> {
   return client.retrying(async () => {
-    const group = await existingGroup(client, input.group);
+    const group = await existingGroup(client, groupId);
     const { id, type, protocolType, state } = group;
-    const { partitions, lag } = await lagOf(group, { fromStarts: true });
+    const { partitions, lag } = await lagOf(group, { fromStarts });
     const members = [...group.members].sort((a, b) => (a.memberId < b.memberId ? -1 : 1));
     return { id, type, protocolType, state, members, partitions, lag };
   });

@@ -3,7 +3,7 @@
  * because a careful consumer with a timer also commits the records that it finished before the hold.
  */
 import { quoted } from '../../../base/phrases.ts';
-import { describeGroup } from '../../client/admin/groups.ts';
+import { groupDetails } from '../../client/admin/groups.ts';
 import type { Advice } from '../../public/delivery.ts';
 import type { OutputHold } from '../chaos/output-hold.ts';
 import { remember, type Sighting } from '../chaos/sighting.ts';
@@ -61,7 +61,7 @@ export class CommitWatch {
     if (!watches.all.includes(this)) watches.all = [...watches.all.slice(1 - RUNS_MAX), this];
     const evidence: Evidence = { hold, committed: new Map() };
     void inSession({ cluster: node.cluster, caller: 'owner' }, async (session) => {
-      const { partitions } = await describeGroup(session, { group });
+      const { partitions } = await groupDetails(session, group);
       if (
         !hold.isActive ||
         !partitions.some(({ endOffset }) => endOffset) ||
