@@ -84,7 +84,6 @@ describe.skipIf(browser.kind === 'missing')(suiteTitle('finding and reading reco
       'orders',
       orders(64, 140).map((order) => ({ ...order, partition: 0 })),
     );
-    await button(page, 'Show newer').click();
     await expectTexts(keysOf(page)).toEqual(orderKeys(0, 140));
 
     await enter(page, 'Go to offset or time', String(START_MS + 1350));
