@@ -57,10 +57,10 @@ describe.skipIf(browser.kind === 'missing')(suiteTitle('the view of clients and 
     await expect(kafka.createTopic('typo', { configs: { 'retention.ms': 'soon' } })).rejects.toThrow();
     await sendTooMuch();
     const problems = eventsOf(page, 'Problems');
-    const timedOut = containing('Member timed out', 'Client setting session.timeout.ms', `Group ${HOSTILE_SHOWN}`);
-    await expectTexts(problems).toEqual([containing('Record rejected', 'Topic setting max.message.bytes'), timedOut]);
+    const removal = containing('Member removed', 'An administrator removed', `Group ${HOSTILE_SHOWN}`);
+    await expectTexts(problems).toEqual([containing('Record rejected', 'Topic setting max.message.bytes'), removal]);
     await sendTooMuch();
-    await expectTexts(problems).toEqual([containing('Client checkout', 'MESSAGE_TOO_LARGE', '2 times'), timedOut]);
+    await expectTexts(problems).toEqual([containing('Client checkout', 'MESSAGE_TOO_LARGE', '2 times'), removal]);
     await expectTexts(rowsOf(page, 'Connected clients')).toEqual([
       containing(`${HOSTILE_SHOWN} not reported User:ANONYMOUS 127.0.0.1 PLAINTEXT`),
       containing('checkout not reported'),
@@ -88,9 +88,9 @@ describe.skipIf(browser.kind === 'missing')(suiteTitle('the view of clients and 
     expect(await page.locator('main').textContent()).not.toContain(TESTKIT_CLIENT_ID);
     await look('events');
     await page.getByLabel('Kind').selectOption('problems');
-    await page.getByLabel('Search events').fill('session MISSED');
+    await page.getByLabel('Search events').fill('administrator REMOVED');
     await page.reload();
-    await expectTexts(events).toEqual([timedOut]);
+    await expectTexts(events).toEqual([removal]);
     await page.getByLabel('Search events').fill('nothing like this');
     await page.getByRole('button', { name: 'Clear the filters' }).click();
 

@@ -34,7 +34,7 @@ describe.skipIf(browser.kind === 'missing')(suiteTitle("the console's share and 
     );
 
     await expectTexts(rowsOf(page, 'Groups')).toEqual([
-      'app Stable Streams (KIP-1071) jobs 1 1',
+      'app Stable Streams (KIP-1071) jobs 1 –',
       'queue Stable Share (KIP-932) jobs 2 1',
     ]);
     await link('queue').click();

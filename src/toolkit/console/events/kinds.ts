@@ -40,7 +40,9 @@ export const LABELS: Readonly<Record<EventKind, string>> = {
 };
 
 /** Another broker of the cluster may run a later version, which has more kinds. */
-export function labelOf({ kind }: KafkaEvent): string {
+export function labelOf({ kind, details }: KafkaEvent): string {
+  if (kind === 'member-timed-out' && ['administrator', 'chaos', 'reset'].includes(String(details['cause'])))
+    return 'Member removed';
   return LABELS[kind] ?? kind;
 }
 
