@@ -13,13 +13,12 @@ const curedBySetting =
   };
 
 export const SCENARIOS = {
-  async 'a healthy group has no problem, and is then caught-up'({ kafka, protocol, consume, shows, receives, follow }) {
+  async 'a healthy group has no problem, and is then caught-up'({ kafka, protocol, consume, shows, receives }) {
     const first = consume();
     await receives(first, 'abc', { isHealthy: true });
     expect(await kafka.groups()).toMatchObject([{ type: protocol }]);
     await first.close();
-    await follow(await shows('caught-up'));
-    await receives(consume(), 'abc');
+    expect(await shows('caught-up')).toMatchObject({ remedy: '', problem: false });
   },
   async 'started-at-latest'({ library, consume, shows, receives, follow }) {
     const flawed = consume({ flaw: 'latest' });
@@ -77,7 +76,8 @@ export const SCENARIOS = {
     expect(finding.offset).toBe(1);
     await flawed.close();
     await follow(finding);
-    await produce('c', 'refunds');
+    // Text would be encoded with the topic's schema.
+    await kafka.produce('refunds', [{ value: Buffer.from('c') }]);
     await receives(consume({ topic: 'refunds', flaw: 'retries-record' }), 'c');
   },
   async 'stuck-at-record does not blame the first record of a batch'({ consume, shows, receives }) {

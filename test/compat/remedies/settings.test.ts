@@ -153,6 +153,8 @@ for (const library of new Set(Object.values(SETTINGS).flat())) {
   describe.skipIf(program.kind !== 'ready').concurrent(suiteTitle(library, program), () => {
     for (const purpose of Object.keys(SETTINGS).filter((each) => SETTINGS[each].includes(library))) {
       for (const isCured of [false, true]) {
+        // aiokafka lacks zstd only before Python 3.14, whose standard library has it.
+        if (library === 'aiokafka' && purpose === 'codec-zstd' && !isCured) continue;
         test(`${purpose}: ${isCured ? 'the remedy ends the harm' : 'the flaw does harm'}`, async (context) => {
           const tools = await prepare(library, purpose, isCured ? settingFor({ library }, purpose) : '', context);
           await SCENARIOS[purpose]({ ...tools, library, isCured, expect: context.expect });
