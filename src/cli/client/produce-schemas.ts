@@ -41,12 +41,12 @@ export function schemaIdWarner(
   output: Output,
   flags: SchemaFlags,
 ): (records: { given: EncodedRecord; written: EncodedRecord }, name: string) => void {
-  const fields = new Set(FIELDS.filter((field) => flags.keepSchemaIds !== true && !flags[`${field}Format`]));
+  let fields = FIELDS.filter((field) => flags.keepSchemaIds !== true && !flags[`${field}Format`]);
   return ({ given, written }, name) => {
     for (const field of fields) {
       const id = given[field] === written[field] ? carriedId(field, given) : null;
       if (id === null) continue;
-      fields.delete(field);
+      fields = fields.filter((each) => each !== field);
       output.warn(
         `The ${field} of ${name} seems to have the schema id ${id}, which is written unchanged and may name another schema here. ${ID_REMEDY}`,
       );

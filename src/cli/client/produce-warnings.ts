@@ -8,16 +8,16 @@ import type { Context } from './context.ts';
 export function expiryWarner(
   { session, output }: Context,
   topic: string,
-): (records: readonly EncodedRecord[], names: readonly string[]) => Promise<void> {
+): (records: readonly EncodedRecord[], nameOf: (index: number) => string) => Promise<void> {
   const findExpired = expiredRecordFinder(session, topic);
   let hasWarned = false;
-  return async (records, names) => {
+  return async (records, nameOf) => {
     const index = hasWarned ? -1 : await findExpired(records);
     if (index < 0) return;
     hasWarned = true;
     const keep = ottlaClient('configs', 'set', ...flagWith('--topic', topic), 'retention.ms=-1');
     output.warn(
-      wording`The timestamp of ${names[index]!} is older than the retention.ms of ${quoted(topic)}, so retention may soon delete such records. Write them without timestamps, or turn off the topic's time limit: ${keep}`,
+      wording`The timestamp of ${nameOf(index)} is older than the retention.ms of ${quoted(topic)}, so retention may soon delete such records. Write them without timestamps, or turn off the topic's time limit: ${keep}`,
     );
   };
 }

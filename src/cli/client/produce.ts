@@ -1,11 +1,9 @@
 /** `ottla produce` */
 
-import { PassThrough, pipeline } from 'node:stream';
 import { type Command, InvalidArgumentError, Option } from 'commander';
 import { BINARY_FORMATS } from '../../base/binary-formats.ts';
 import { errorMessage } from '../../base/error-text.ts';
 import { counted, quoted } from '../../base/phrases.ts';
-import type { EncodedRecord } from '../../toolkit/client/records/encoded-record.ts';
 import { Producer } from '../../toolkit/client/records/producer.ts';
 import { afterLookups } from '../../toolkit/client/schemas/registered-messages.ts';
 import { hasSchema } from '../../toolkit/control-api/seeds/seed.ts';
@@ -16,6 +14,7 @@ import type { Context } from './context.ts';
 import { collectPair, INT32_MAX, oneOf, timeMs, wholeNumber } from './flag-values.ts';
 import { asUtf8 } from './input-encoding.ts';
 import { splitJson } from './json-input.ts';
+import { type PieceParser, parseAhead } from './parse-ahead.ts';
 import {
   configuredPartitioner,
   PARTITIONER_HELP,
@@ -34,17 +33,12 @@ interface ProduceFlags extends SchemaFlags {
   delimiter?: Separator;
 }
 
-type EncodingParser = (piece: Buffer, name: string) => EncodedRecord | null | Promise<EncodedRecord | null>;
-
 interface Input {
   /** One piece per record, in the groups in which they arrive. */
-  readonly pieces: AsyncIterable<Buffer[]>;
-  /** Names the piece at this position of the input, such as "line 3". */
-  readonly nameOf: (index: number) => string;
+  readonly pieces: AsyncIterable<Buffer[]> | Buffer[][];
+  /** Names the piece with this number, such as "line 3". */
+  readonly nameOf: (number: number) => string;
 }
-
-/** This much input is read while a request is in flight, and becomes the next request. */
-const READ_AHEAD_BYTES = 256 * 1024;
 
 export function defineProduce(produce: Command, select: Select): void {
   const textOnly = (option: Option) => option.conflicts('json');
@@ -149,7 +143,7 @@ async function writeAll(
 ): Promise<void> {
   const { session, output } = context;
   const partitioner = flags.partition === undefined ? (flags.partitioner ?? configuredPartitioner(context)) : undefined;
-  const producer = new Producer(session, { ...flags, partitioner });
+  const producer = new Producer(session, { ...flags, partitioner, isStreaming: true });
 
   // A wrong schema, address or topic is reported before the command waits for input.
   const encoder = await encoderOf(context, topic, flags);
@@ -168,7 +162,12 @@ async function writeAll(
   const parseText = recordParser(flags, hasValueSchema);
   const warnOfSchemaId = schemaIdWarner(output, flags);
   const warnOfExpiry = expiryWarner(context, topic);
-  const parse: EncodingParser = (piece, name) => {
+  const input: Input =
+    values.length > 0
+      ? { pieces: [values.map((value) => Buffer.from(value))], nameOf: numbered('value') }
+      : await splitStandardInput(context, flags, hasValueSchema);
+  const parse: PieceParser<Buffer> = (piece, number) => {
+    const name = input.nameOf(number);
     const given = parseText(piece, name);
     if (given === null) return null;
     return afterLookups(() => {
@@ -178,31 +177,31 @@ async function writeAll(
     });
   };
 
-  const input =
-    values.length > 0
-      ? { pieces: [values.map((value) => Buffer.from(value))], nameOf: numbered('value') }
-      : await splitStandardInput(context, flags, hasValueSchema);
-  let [read, written] = [0, 0];
+  let written = 0;
   try {
-    for await (const pieces of input.pieces) {
-      const { records, names, failure } = await parseAll(pieces, parse, (index) => input.nameOf(read + index));
-      read += pieces.length;
-      const positions =
-        records.length === 0 ? [] : await producer.send({ topic, records, nameOf: (index) => names[index]! });
+    for await (const parsed of parseAhead(input.pieces, parse)) {
+      if (parsed.length === 0) continue;
+      const records = parsed.map(({ record }) => record);
+      const nameOf = (index: number): string => input.nameOf(parsed[index]!.number);
+      const positions = await producer.send({ topic, records, nameOf });
       written += positions.length;
 
-      await warnOfExpiry(records, names);
-      if (output.isJson) await output.jsonLines(positions.map((each) => JSON.stringify(each)));
-      if (failure !== null) throw failure;
+      await warnOfExpiry(records, nameOf);
+      // The name of a topic has nothing that a terminal acts on.
+      if (output.isJson) await output.print(`${positions.map((each) => JSON.stringify(each)).join('\n')}\n`);
+      if (values.length === 0 && context.input().isTTY !== true) output.progress(`Wrote ${counted(written, 'record')}`);
     }
   } catch (error) {
     throw error instanceof TestkitError ? withProgress(error, written, flags) : error;
+  } finally {
+    output.clearProgress();
+    if (values.length === 0) context.input().destroy();
   }
 
   if (!output.isJson) await output.done(null, `Wrote ${counted(written, 'record')} to ${quoted(topic)}.`);
 }
 
-const numbered = (unit: string) => (index: number) => `${unit} ${index + 1}`;
+const numbered = (unit: string) => (number: number) => `${unit} ${number}`;
 
 async function splitStandardInput(context: Context, flags: ProduceFlags, hasValueSchema: boolean): Promise<Input> {
   const { delimiter, json, valueFormat } = flags;
@@ -212,37 +211,16 @@ async function splitStandardInput(context: Context, flags: ProduceFlags, hasValu
   if (delimiter !== undefined) return { pieces: splitInput(bytes, Buffer.from(delimiter)), nameOf: numbered('record') };
   if (json !== true) return { pieces: warningOfSplitJson(context, textLines(bytes)), nameOf: numbered('line') };
   const { pieces, isArray } = await splitJson(bytes);
-  return { pieces, nameOf: isArray ? (index) => `records[${index}]` : numbered('line') };
+  return { pieces, nameOf: isArray ? (number) => `records[${number - 1}]` : numbered('line') };
 }
 
 async function* readInput({ input, output }: Context): AsyncGenerator<Buffer> {
   const stdin = input();
   if (stdin.isTTY === true) output.hint(`Type one record per line. Press ${endOfInputKeys()} to finish.`);
-  // A failure of standard input destroys the buffer, whose iterator then throws it.
-  const buffered = pipeline(stdin, new PassThrough({ readableHighWaterMark: READ_AHEAD_BYTES }), () => undefined);
   try {
-    yield* untilEndKey(stdin, buffered);
+    yield* untilEndKey(stdin, stdin);
   } catch (cause) {
     throw new TestkitError('OTTLA_INVALID_ARGUMENT', `Cannot read standard input: ${errorMessage(cause)}.`, { cause });
-  }
-}
-
-/** Stops at the first bad piece, so that the records before it are written wherever the chunks of the input end. */
-async function parseAll(pieces: readonly Buffer[], parse: EncodingParser, nameOf: (index: number) => string) {
-  const records: EncodedRecord[] = [];
-  const names: string[] = [];
-  try {
-    for (const [index, piece] of pieces.entries()) {
-      const name = nameOf(index);
-      const parsed = parse(piece, name);
-      const record = parsed instanceof Promise ? await parsed : parsed;
-      if (record === null) continue;
-      records.push(record);
-      names.push(name);
-    }
-    return { records, names, failure: null };
-  } catch (failure) {
-    return { records, names, failure };
   }
 }
 

@@ -13,6 +13,7 @@ import { fromFormat } from './binary-input.ts';
 import { given } from './flag-values.ts';
 import type { FormatFlags } from './record-formats.ts';
 import type { Separator } from './separators.ts';
+import { needleOf } from './split-input.ts';
 
 export interface InputFlags extends ProduceOptions, FormatFlags {
   key?: string;
@@ -62,18 +63,22 @@ function unformattedParser(flags: InputFlags, hasValueSchema: boolean): RecordPa
   );
   const key = flags.key !== undefined && { key: Buffer.from(flags.key), keyInput: TYPED };
   const overrides = { ...key, ...given({ partition: flags.partition, timestamp: flags.timestamp }) };
+  const hasOverrides = Object.keys(overrides).length > 0;
   if (flags.json !== true) {
     const parse = hasValueSchema ? jsonValueParser(flags) : textParser(flags);
-    // Object.assign is faster than spreading, and this runs for every line.
-    const common = { headers, keyInput: TYPED, valueInput: TYPED, ...overrides };
     return (piece, name) => {
-      const record = parse(piece, name);
-      return record && Object.assign(record, common);
+      const parsed = parse(piece, name);
+      if (parsed === null) return null;
+      const record = { key: parsed.key, value: parsed.value, headers, keyInput: TYPED, valueInput: TYPED };
+      return hasOverrides ? Object.assign(record, overrides) : record;
     };
   }
+  const addsNothing = headers.length === 0 && !hasOverrides;
   return (piece, name) => {
     const record = jsonRecord(piece, name, flags);
-    return record && { ...record, headers: [...record.headers, ...headers], ...overrides };
+    return record === null || addsNothing
+      ? record
+      : { ...record, headers: [...record.headers, ...headers], ...overrides };
   };
 }
 
@@ -81,12 +86,13 @@ type TextParser = (piece: Buffer, name: string) => Pick<EncodedRecord, 'key' | '
 
 function textParser(flags: InputFlags): TextParser {
   const [separator, nullMarker] = [bytesOf(flags.keySeparator), bytesOf(flags.null)];
+  const needle = separator && needleOf(separator);
   const orNull = (bytes: Buffer) => (nullMarker?.equals(bytes) === true ? null : bytes);
   return (piece, name) => {
     if (flags.tombstone === true)
       return flags.key === undefined && piece.length === 0 ? null : { key: piece, value: null };
     if (separator === undefined) return { key: null, value: orNull(piece) };
-    const end = piece.indexOf(separator);
+    const end = piece.indexOf(needle!);
     if (end < 0 && piece.toString().trim() === '') return null;
     if (end < 0) throw invalid(name, `there is no key separator ${quoted(separator.toString())}.`);
     return { key: orNull(piece.subarray(0, end)), value: orNull(piece.subarray(end + separator.length)) };
@@ -120,7 +126,7 @@ function jsonRecord(piece: Buffer, name: string, flags: InputFlags): EncodedReco
   const { headerFormat } = flags;
   const options = { keepsPartition: flags.keepPartitions === true };
   const record = isText
-    ? newRecordFromJson(text, name, options)
+    ? newRecordFromJson(text.length === piece.length ? piece : text, name, options)
     : fromLatin1(newRecordFromJson(piece.toString('latin1'), name, options));
   if (headerFormat === undefined) return record;
   // A header that `consume` has decoded already holds its bytes.

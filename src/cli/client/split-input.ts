@@ -14,20 +14,21 @@ export async function* splitInput(
   delimiter: Buffer,
   pieceBytesMax = PIECE_BYTES_MAX,
 ): AsyncGenerator<Buffer[]> {
-  let parts: Buffer[] = [];
+  const parts: Buffer[] = [];
   let partBytes = 0;
   /** The end of the previous chunk, where a delimiter of several bytes may begin. */
   let tail: Buffer = Buffer.alloc(0);
-  const find = (chunk: Buffer, start: number): number =>
-    delimiter.length === 0 ? -1 : chunk.indexOf(delimiter, start);
+  const needle = needleOf(delimiter);
+  const find = (chunk: Buffer, start: number): number => (delimiter.length === 0 ? -1 : chunk.indexOf(needle, start));
   for await (const received of input) {
     const chunk = tail.length === 0 ? received : Buffer.concat([tail, received]);
     const pieces: Buffer[] = [];
     let start = 0;
     for (let end = find(chunk, start); end >= 0; end = find(chunk, start)) {
       const last = chunk.subarray(start, end);
-      pieces.push(parts.length === 0 ? last : Buffer.concat([...parts, last]));
-      [parts, partBytes, start] = [[], 0, end + delimiter.length];
+      pieces.push(parts.length === 0 ? last : Buffer.concat([...parts.splice(0), last]));
+      partBytes = 0;
+      start = end + delimiter.length;
     }
     const tailStart = Math.max(start, chunk.length - Math.max(0, delimiter.length - 1));
     if (tailStart > start) parts.push(chunk.subarray(start, tailStart));
@@ -40,6 +41,11 @@ export async function* splitInput(
     }
   }
   if (partBytes + tail.length > 0) yield [Buffer.concat([...parts, tail])];
+}
+
+/** `indexOf` finds a number much faster than a buffer of one byte. */
+export function needleOf(bytes: Buffer): Buffer | number {
+  return bytes.length === 1 ? bytes[0]! : bytes;
 }
 
 /** Yields the lines of a text file without the CR of a CRLF. */

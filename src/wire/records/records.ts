@@ -212,7 +212,7 @@ export interface RecordInput {
   readonly timestamp?: Long;
   readonly key: Buffer | null;
   readonly value: Buffer | null;
-  readonly headers?: readonly RecordHeader[];
+  readonly headers?: readonly RecordHeader[] | undefined;
   /** Defaults to the previous record's offset plus one. Offsets increase, and may have gaps after compaction. */
   readonly offset?: number;
 }

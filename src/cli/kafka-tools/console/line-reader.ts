@@ -26,7 +26,10 @@ export const READER_PROPERTIES = [
 /** Yields the lines that each chunk completes. As in Java, a lone CR also ends a line, and invalid UTF-8 is replaced. */
 export async function* linesOf(input: AsyncIterable<Buffer>): AsyncGenerator<string[]> {
   for await (const lines of splitInput(input, Buffer.from('\n'))) {
-    yield lines.flatMap((line) => line.toString().replace(/\r$/, '').split('\r'));
+    const texts = lines.map((line) => line.toString());
+    yield texts.some((text) => text.includes('\r'))
+      ? texts.flatMap((text) => text.replace(/\r$/, '').split('\r'))
+      : texts;
   }
 }
 

@@ -1,19 +1,12 @@
 /** Writes the console producer's records as a Java producer with the same settings would. */
 import { pause } from '../../../base/abortable-waits.ts';
-import { recordInput } from '../../../toolkit/client/records/batch-plan.ts';
-import type { EncodedRecord } from '../../../toolkit/client/records/encoded-record.ts';
+import { loneBatchSizeOf } from '../../../toolkit/client/records/batch-plan.ts';
 import { Producer } from '../../../toolkit/client/records/producer.ts';
-import { targetTopics } from '../../../toolkit/client/records/target-topics.ts';
 import { invalid, TestkitError } from '../../../toolkit/public/errors.ts';
 import { compressionTypes, RECORD_BATCH_OVERHEAD } from '../../../wire/records/record-batch.ts';
-import { buildBatch } from '../../../wire/records/records.ts';
+import type { NumberedRecord } from '../../client/parse-ahead.ts';
 import type { Connection } from '../tool-connection.ts';
 import { choiceOf, countOf, refuseProperties } from './properties.ts';
-
-export interface Line {
-  readonly number: number;
-  readonly record: EncodedRecord;
-}
 
 interface WriterOptions {
   readonly topic: string;
@@ -55,7 +48,7 @@ export class LineWriter {
     const isRoundRobin = partitioner.endsWith('RoundRobinPartitioner');
     this.#session = session;
     this.#options = options;
-    this.#producer = new Producer(session, { acks, isIdempotent, compression, partitioner: 'java' });
+    this.#producer = new Producer(session, { acks, isIdempotent, compression, partitioner: 'java', isStreaming: true });
     this.#ignoresKeys =
       choiceOf(settings, 'partitioner.ignore.keys', ['false', 'true']) === 'true' || partitioner !== PARTITIONERS[0];
     this.#lingerMs = countOf(settings, 'linger.ms', 0);
@@ -67,14 +60,14 @@ export class LineWriter {
     this.#stickyIndex = isRoundRobin ? 0 : session.random.nextInt(2 ** 30);
   }
 
-  async write(lines: readonly Line[]): Promise<void> {
+  async write(lines: readonly NumberedRecord[]): Promise<void> {
     if (lines.length === 0) return;
     const { topic, isSync, onRefused } = this.#options;
-    const { partitions } = (await targetTopics(this.#session, [topic]))[0]!.metadata;
+    const { partitions } = (await this.#producer.targets([topic]))[0]!.metadata;
     const led = partitions.filter(({ leaderId }) => leaderId >= 0).map(({ partitionIndex }) => partitionIndex);
-    const pending: Line[] = [];
+    const pending: NumberedRecord[] = [];
     for (const { number, record } of lines) {
-      const bytes = buildBatch({ nowMs: 0, records: [recordInput(record, 0)] }).length;
+      const bytes = loneBatchSizeOf(record);
       if (bytes > this.#recordBytesMax) {
         onRefused(
           new TestkitError(
@@ -86,7 +79,11 @@ export class LineWriter {
         continue;
       }
       const isHashed = record.key !== null && !this.#ignoresKeys;
-      pending.push({ number, record: isHashed ? record : { ...record, partition: this.#stickyPartition(led, bytes) } });
+      const { key, value, headers } = record;
+      pending.push({
+        number,
+        record: isHashed ? record : { key, value, headers, partition: this.#stickyPartition(led, bytes) },
+      });
       if (isSync && this.#lingerMs > 0) await pause(this.#session, this.#lingerMs);
       if (isSync) await this.#send(pending.splice(0));
     }
@@ -103,7 +100,7 @@ export class LineWriter {
     return partition;
   }
 
-  async #send(lines: readonly Line[]): Promise<void> {
+  async #send(lines: readonly NumberedRecord[]): Promise<void> {
     if (lines.length === 0) return;
     const { topic, onRefused } = this.#options;
     const input = {

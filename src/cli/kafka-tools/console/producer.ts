@@ -1,11 +1,11 @@
 /** `kafka-console-producer`, and Confluent's variants of it, which differ only in their default line reader. */
 
 import { unlessAborted } from '../../../base/abortable-waits.ts';
-import type { EncodedRecord } from '../../../toolkit/client/records/encoded-record.ts';
 import { TestkitError } from '../../../toolkit/public/errors.ts';
 import type { SchemaType } from '../../../toolkit/public/schemas.ts';
 import { asUtf8 } from '../../client/input-encoding.ts';
 import { interruptibly } from '../../client/interruption.ts';
+import { type PieceParser, parseAhead } from '../../client/parse-ahead.ts';
 import { untilEndKey } from '../../client/typed-input.ts';
 import { withException } from '../exceptions.ts';
 import { FORMATS, registrySession, typeOfClass } from '../schemas/registry.ts';
@@ -16,7 +16,7 @@ import { ToolError } from '../tool-error.ts';
 import type { ToolOptions } from '../tool-options.ts';
 import { consoleOptions, pluginProperties } from './console-options.ts';
 import { lineParser, linesOf, READER_PROPERTIES } from './line-reader.ts';
-import { type Line, LineWriter } from './line-writer.ts';
+import { LineWriter } from './line-writer.ts';
 import { countOf } from './properties.ts';
 
 const SETTINGS_BY_FLAG = {
@@ -39,7 +39,7 @@ const TUNING_FLAGS = Object.keys(TUNINGS_BY_FLAG);
 
 const LINE_READER_CLASS = /^(org\.apache\.)?kafka\.tools\.(ConsoleProducer\$)?LineMessageReader$/;
 
-type Parser = (line: string, lineNumber: number) => EncodedRecord | Promise<EncodedRecord>;
+type Parser = PieceParser<string>;
 
 export const kafkaConsoleProducer = (defaultType?: SchemaType): Tool => ({
   summary: `Writes each line of standard input to a topic${defaultType ? `, encoded with ${FORMATS[defaultType].title}` : ''}.`,
@@ -124,20 +124,13 @@ async function writeInput(
   { parse, writer }: { parse: Parser; writer: LineWriter },
   interrupted: AbortSignal,
 ): Promise<void> {
-  const chunks = linesOf(asUtf8(untilEndKey(stdin, stdin)));
-  let number = 0;
+  const chunks = parseAhead(linesOf(asUtf8(untilEndKey(stdin, stdin))), parse);
   try {
     for (;;) {
       if (stdin.isTTY === true && output.isTerminal) await output.print('>');
       const { done, value } = await unlessAborted(chunks.next(), interrupted);
       if (done === true) return;
-      const lines: Line[] = [];
-      try {
-        for (const text of value) lines.push({ number: ++number, record: await parse(text, number) });
-      } finally {
-        // The lines before a malformed one are written.
-        await writer.write(lines);
-      }
+      await writer.write(value);
     }
   } finally {
     stdin.destroy();

@@ -86,12 +86,13 @@ export function* planBatches(
 }
 
 export function recordInput({ key, value, headers, timestamp }: EncodedRecord, nowMs: number): RecordInput {
-  return {
-    key,
-    value,
-    timestamp: timestamp ?? nowMs,
-    headers: headers.map(([name, item]) => ({ key: name, value: item })),
-  };
+  const named = headers.length === 0 ? undefined : headers.map(([name, item]) => ({ key: name, value: item }));
+  return { key, value, timestamp: timestamp ?? nowMs, headers: named };
+}
+
+/** The size of an uncompressed batch that has only this record. */
+export function loneBatchSizeOf(record: EncodedRecord): number {
+  return loneBatchSize(contentSize(record));
 }
 
 /** Throws for the first record that `planBatches` or the broker would refuse, whichever partition it went to. */
@@ -103,7 +104,7 @@ export function* checkRecords(
   const { nameOf, nowMs } = options;
   for (const [index, record] of records.entries()) {
     assertKeyed(topic, record, nameOf, index);
-    const plainBytes = loneBatchSize(contentSize(record));
+    const plainBytes = loneBatchSizeOf(record);
     if (plainBytes > (topic.batchBytesMax ?? plainBytes))
       yield* assertFitsCompressed(topic, { record, index, plainBytes }, options);
     const aheadMs = Number(record.timestamp ?? nowMs) - nowMs;

@@ -22,6 +22,9 @@ export interface EncodedRecord extends NewRecord {
   readonly origin?: string;
 }
 
+/** Assigning the optional fields is much faster than spreading them, which matters for every record of a long input. */
+export type RecordDraft = { -readonly [Field in keyof EncodedRecord]: EncodedRecord[Field] };
+
 /** How a key or value was given, from which `input-to-encode.ts` decides whether a schema encodes it. */
 export interface Input {
   /** `typed` is text of a command, which may be JSON. `text` is a string, and `json` is any other JSON value. */

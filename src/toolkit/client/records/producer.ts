@@ -42,6 +42,8 @@ export interface WriteOptions {
   readonly acks?: -1 | 1;
   /** If false, batches have no producer ID, so a retry may duplicate them. */
   readonly isIdempotent?: boolean;
+  /** The writes are parts of one long input, so they share their lookups of a topic for a short time. */
+  readonly isStreaming?: boolean;
 }
 
 /** The batches that one partition has yet to acknowledge. */
@@ -71,6 +73,7 @@ const REQUEST_BYTES = 8 * 1024 * 1024;
 const REPLICATION_TIMEOUT_MS = 3000;
 /** Another replica takes over from a failed disk within this time. A disk or a memory limit that is full stays full. */
 const STORAGE_RETRY_MS = 2000;
+const TARGET_AGE_MAX_MS = 500;
 const ACKS_ALL = -1;
 const NO_IDENTITY: ProducerIdentity = { producerId: -1, producerEpoch: -1 };
 
@@ -95,11 +98,14 @@ export class Producer {
   readonly #sampled = new Map<string, Partitioner>();
   readonly #acks: number;
   readonly #isIdempotent: boolean;
+  readonly #isStreaming: boolean;
+  #recent: { readonly names: string; readonly topics: TargetTopic[]; readonly expiryMs: number } | null = null;
 
   constructor(session: ClientSession, options: WriteOptions = {}) {
     const { compression = 'none', spread = false, partitioner, acks = ACKS_ALL, isIdempotent = true } = options;
     this.#acks = acks;
     this.#isIdempotent = isIdempotent;
+    this.#isStreaming = options.isStreaming === true;
     this.#session = session;
     this.#compression = compression;
     this.#spreads = spread || partitioner === 'random';
@@ -145,11 +151,20 @@ export class Producer {
     await this.#plan(inputs, [], timeSlices(this.#session));
   }
 
+  /** Returns the topics as the next write sees them. */
+  async targets(names: readonly string[]): Promise<TargetTopic[]> {
+    const nowMs = this.#session.clock.monotonicMs();
+    if (this.#recent?.names === names.join() && nowMs < this.#recent.expiryMs) return this.#recent.topics;
+    const topics = await targetTopics(this.#session, names);
+    if (this.#isStreaming) this.#recent = { names: names.join(), topics, expiryMs: nowMs + TARGET_AGE_MAX_MS };
+    return topics;
+  }
+
   async #plan(inputs: readonly TopicRecords[], positions: RecordPosition[][], budget: SliceBudget): Promise<Queue[]> {
     if (inputs.length === 0) return [];
     const names = inputs.map(({ topic }) => topic);
     const queues: Queue[] = [];
-    for (const [index, topic] of (await targetTopics(this.#session, names)).entries()) {
+    for (const [index, topic] of (await this.targets(names)).entries()) {
       const input = inputs[index]!;
       const { topicId, partitions } = topic.metadata;
       const { batchBytesMax } = topic;
@@ -248,6 +263,7 @@ export class Producer {
   }
 
   async #findLeaders(queues: readonly Queue[]): Promise<void> {
+    this.#recent = null;
     const { topics } = await this.#session.client.metadata([...new Set(queues.map(({ input }) => input.topic))]);
     for (const queue of queues) {
       const topic = topics.find(({ name }) => name === queue.input.topic);
@@ -285,10 +301,13 @@ export class Producer {
     } catch (error) {
       return [error];
     }
+    const results = new Map(
+      response.responses.flatMap(({ name, partitionResponses }) =>
+        partitionResponses.map((each) => [`${name} ${each.index}`, each] as const),
+      ),
+    );
     return queues.flatMap((queue) => {
-      const result = response.responses
-        .find(({ name }) => name === queue.input.topic)
-        ?.partitionResponses.find(({ index }) => index === queue.partition);
+      const result = results.get(`${queue.input.topic} ${queue.partition}`);
       if (result?.errorCode !== 0) return [failureOf(queue, result)];
       pending.delete(queue);
       acknowledge(queue, result, write);

@@ -45,6 +45,7 @@ import {
   NO_HEADERS,
   PARTITION_MAX,
   RECORDS_MAX,
+  type RecordDraft,
   STRUCTURED,
   TIMESTAMP_RULE,
 } from './encoded-record.ts';
@@ -64,7 +65,12 @@ const SHORT_BYTES_MAX = 512;
 const SCHEMA_BYTES_MAX = 64 * 1024;
 const CONTENT_FIELDS = ['key', 'value', 'headers', 'partition', 'timestamp', 'keyBase64', 'valueBase64'];
 const ORIGIN_FIELDS = ['topic', 'offset', 'transaction'];
-const DECODED_NAMES = { key: 'decodedKey', value: 'decodedValue' } as const;
+const COMMON_FIELDS = [...CONTENT_FIELDS, ...ORIGIN_FIELDS];
+/** The fields that accompany a key or a value. */
+const NAMES = {
+  key: { base64: 'keyBase64', decoded: 'decodedKey', decodedJson: 'decodedKeyJson', schema: 'keySchema' },
+  value: { base64: 'valueBase64', decoded: 'decodedValue', decodedJson: 'decodedValueJson', schema: 'valueSchema' },
+} as const;
 const DECODED_FIELD = /^((key|value)(Schema|Error)|decoded(Key|Value)(Json)?|decodedHeaders)$/;
 const EXAMPLE = '{"key":"a","value":{"total":12}}';
 const NULL = Buffer.from('null');
@@ -73,8 +79,12 @@ const NULL = Buffer.from('null');
  * Parses one record to produce. The message of the TestkitError begins with `subject`, such as "line 3". With
  * `keepsPartition`, the partition also applies to a record that has an offset.
  */
-export function newRecordFromJson(text: string, subject: string, { keepsPartition = false } = {}): EncodedRecord {
-  const parser = new RecordParser(Buffer.from(text), subject);
+export function newRecordFromJson(
+  text: string | Buffer,
+  subject: string,
+  { keepsPartition = false } = {},
+): EncodedRecord {
+  const parser = new RecordParser(typeof text === 'string' ? Buffer.from(text) : text, subject);
   return runToCompletion(parser.whole(parser.newRecord(keepsPartition)));
 }
 
@@ -165,16 +175,11 @@ class RecordParser {
     if (value === null && !hasValue(fields)) throw this.#invalid('"value" is required. Use null for a tombstone.');
     const partition = fields.has('offset') && !keepsPartition ? NULL : (fields.get('partition') ?? NULL);
     const timestamp = fields.get('timestamp') ?? NULL;
-    return {
-      key,
-      value,
-      headers,
-      keyInput,
-      valueInput,
-      ...(fields.has('offset') && { origin: yield* topicOf(fields) }),
-      ...(isNull(partition) ? {} : { partition: this.#partition(partition) }),
-      ...(isNull(timestamp) ? {} : { timestamp: this.#timestamp(timestamp) }),
-    };
+    const record: RecordDraft = { key, value, headers, keyInput, valueInput };
+    if (fields.has('offset')) record.origin = yield* topicOf(fields);
+    if (!isNull(partition)) record.partition = this.#partition(partition);
+    if (!isNull(timestamp)) record.timestamp = this.#timestamp(timestamp);
+    return record;
   }
 
   *storedRecord(): Steps<RecordData> {
@@ -209,7 +214,8 @@ class RecordParser {
         this.#assertKnown(fields);
         throw this.#excess(`a record has more than ${FIELDS_MAX} fields, which is the limit. Give each field once.`);
       }
-      const name = yield* textOfLiteral(yield* reader.name());
+      const literal = yield* reader.name();
+      const name = commonName(literal) ?? (yield* textOfLiteral(literal));
       if (name !== 'headers') fields.set(name, yield* reader.value());
       else if (headers.length === 0) headers = yield* this.#headers(fields.has('offset'));
       else throw this.#invalid('"headers" is given more than once.');
@@ -272,7 +278,7 @@ class RecordParser {
   }
 
   *#content(fields: Fields, name: 'key' | 'value'): Steps<Buffer | null> {
-    const encoded = fields.get(`${name}Base64`);
+    const encoded = fields.get(NAMES[name].base64);
     if (encoded === undefined) return yield* bytesOf(fields.get(name) ?? NULL);
     if (fields.has(name)) throw this.#invalid(`"${name}" and "${name}Base64" cannot be combined.`);
     if (isNull(encoded)) return null;
@@ -284,16 +290,16 @@ class RecordParser {
   *#given(fields: Fields, name: 'key' | 'value', decodedByKcat: readonly string[]): Steps<[Buffer | null, Input?]> {
     const bytes = yield* this.#content(fields, name);
     const source = fields.get(name);
-    const literal = fields.get(`${DECODED_NAMES[name]}Json`);
-    const json = literal?.[0] === QUOTE ? yield* bytesOfLiteral(literal) : fields.get(DECODED_NAMES[name]);
-    const names = namesIn(fields.get(`${name}Schema`));
+    const literal = fields.get(NAMES[name].decodedJson);
+    const json = literal?.[0] === QUOTE ? yield* bytesOfLiteral(literal) : fields.get(NAMES[name].decoded);
+    const names = namesIn(fields.get(NAMES[name].schema));
     const given = (input: Input, content = bytes): [Buffer | null, Input] => [
       content,
       names === null ? input : { ...input, ...names },
     ];
 
     if (json !== undefined) {
-      if (source !== undefined || fields.has(`${name}Base64`)) return given({ form: 'decoded', json });
+      if (source !== undefined || fields.has(NAMES[name].base64)) return given({ form: 'decoded', json });
       const reason = fields.get(`${name}Error`);
       const needsSchema = reason?.[0] === QUOTE ? yield* textOfLiteral(reason) : 'is given only in decoded form.';
       return given({ form: 'decoded', needsSchema }, json);
@@ -306,7 +312,7 @@ class RecordParser {
 
   #assertKnown(fields: Fields): void {
     for (const name of fields.keys()) {
-      if (CONTENT_FIELDS.includes(name) || ORIGIN_FIELDS.includes(name)) continue;
+      if (COMMON_FIELDS.includes(name)) continue;
       // A "valueSchema" that is no object is a misplaced option.
       if (DECODED_FIELD.test(name) && !(name.endsWith('Schema') && isScalar(fields.get(name)!))) continue;
       const advice = hasValue(fields) ? '' : ` Put the record's data in "value", as in ${EXAMPLE}.`;
@@ -351,10 +357,19 @@ function renameKcatFields(fields: Fields): string[] {
   return ['key', 'value'].filter((name) => fields.delete(`${name}_schema_id`));
 }
 
+/** Recognizes the usual names without decoding them. */
+function commonName(literal: Buffer): string | undefined {
+  return COMMON_FIELDS.find((name) => {
+    if (name.length !== literal.length - 2) return false;
+    for (let index = 0; index < name.length; index++) if (name.charCodeAt(index) !== literal[index + 1]) return false;
+    return true;
+  });
+}
+
 function decodedFieldsOf(fields: Fields): DecodedFields {
   const decoded: Record<string, unknown> = {};
   for (const [name, source] of fields) {
-    if (name === DECODED_NAMES.key || name === DECODED_NAMES.value) decoded[`${name}Json`] = source.toString();
+    if (name === NAMES.key.decoded || name === NAMES.value.decoded) decoded[`${name}Json`] = source.toString();
     else if (DECODED_FIELD.test(name)) decoded[name] = JSON.parse(source.toString());
   }
   return decoded;

@@ -30,7 +30,7 @@ export function framedPayload(
   bytes: Buffer,
   headers: RecordData['rawHeaders'],
 ): FramedPayload | 'malformed header' | null {
-  const header = headers.findLast(([name]) => name === ID_HEADERS[field])?.[1] ?? null;
+  const header = headers.length === 0 ? null : (headers.findLast(([name]) => name === ID_HEADERS[field])?.[1] ?? null);
   const id = idOf(header ?? bytes);
   if (header === null) return id === null ? null : { schema: id, payload: bytes.subarray(ID_PREFIX_BYTES) };
   if (id !== null) return { schema: id, payload: bytes, messagePath: header.subarray(ID_PREFIX_BYTES) };

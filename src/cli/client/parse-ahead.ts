@@ -1,0 +1,52 @@
+/** Parses a command's input while its earlier records are being written, so that neither waits for the other. */
+import { Readable } from 'node:stream';
+import type { EncodedRecord } from '../../toolkit/client/records/encoded-record.ts';
+
+export interface NumberedRecord {
+  /** The position of the record's line or piece in the input, from 1. */
+  readonly number: number;
+  readonly record: EncodedRecord;
+}
+
+/** Returns null for a piece that holds no record. */
+export type PieceParser<Piece> = (piece: Piece, number: number) => EncodedRecord | null | Promise<EncodedRecord | null>;
+
+/** A chunk of a file or a pipe has up to 64 KiB, so these fill about one batch. */
+const CHUNKS_AHEAD = 15;
+
+/**
+ * Each result has all records that have been parsed since the previous one. A failure is thrown after the records that
+ * precede it. A read may be pending when the caller stops, so the caller must then destroy the input.
+ */
+export async function* parseAhead<Piece>(
+  chunks: AsyncIterable<readonly Piece[]> | Iterable<readonly Piece[]>,
+  parse: PieceParser<Piece>,
+): AsyncGenerator<NumberedRecord[]> {
+  const failures: unknown[] = [];
+  async function* parsedChunks(): AsyncGenerator<NumberedRecord[]> {
+    let records: NumberedRecord[] = [];
+    let number = 0;
+    try {
+      for await (const pieces of chunks) {
+        for (const piece of pieces) {
+          const parsed = parse(piece, ++number);
+          const record = parsed instanceof Promise ? await parsed : parsed;
+          if (record !== null) records.push({ number, record });
+        }
+        yield records;
+        records = [];
+      }
+    } catch (failure) {
+      // A stream that fails discards what it holds.
+      failures.push(failure);
+      yield records;
+    }
+  }
+
+  const queue = Readable.from(parsedChunks(), { highWaterMark: CHUNKS_AHEAD });
+  for await (const first of queue) {
+    const rest: NumberedRecord[][] = Array.from({ length: queue.readableLength }, () => queue.read());
+    yield (first as NumberedRecord[]).concat(...rest);
+  }
+  if (failures.length > 0) throw failures[0];
+}

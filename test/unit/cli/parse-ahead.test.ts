@@ -1,0 +1,35 @@
+import { setImmediate } from 'node:timers/promises';
+import { expect, it } from 'vitest';
+import { parseAhead } from '../../../src/cli/client/parse-ahead.ts';
+
+const record = { key: null, value: null, headers: [] };
+
+it('yields the records before a failure, and numbers the pieces that hold none', async () => {
+  const numbers: number[] = [];
+  const parse = (piece: string) => {
+    if (piece === 'bad') throw new Error('malformed');
+    return piece === '' ? null : piece === 'late' ? Promise.resolve(record) : record;
+  };
+  const readAll = async () => {
+    for await (const parsed of parseAhead([['a', ''], ['late'], ['b', 'bad', 'c'], ['d']], parse)) {
+      numbers.push(...parsed.map(({ number }) => number));
+      await setImmediate();
+    }
+  };
+  await expect(readAll()).rejects.toThrow('malformed');
+  expect(numbers).toEqual([1, 3, 4]);
+});
+
+it('reads a limited amount ahead of a write, and then yields all of it at once', async () => {
+  let readCount = 0;
+  function* endless() {
+    for (;;) yield [readCount++];
+  }
+  const parsed = parseAhead(endless(), () => record);
+  const first = (await parsed.next()).value;
+  await setImmediate();
+  const aheadCount = readCount - first.length;
+  expect(aheadCount).toSatisfy((count) => count > 10 && count < 20);
+  expect((await parsed.next()).value.length).toBeGreaterThanOrEqual(aheadCount - 1);
+  await parsed.return(undefined);
+});
