@@ -2,17 +2,15 @@
 
 import { unlessAborted } from '../../base/abortable-waits.ts';
 import { counted, quoted } from '../../base/phrases.ts';
-import type { SliceBudget } from '../../base/steps.ts';
-import { timeSlices } from '../../base/time-slices.ts';
 import { isInternalTopic } from '../../base/topic-name.ts';
 import { listed } from '../../toolkit/client/admin/phrases.ts';
-import type { Delivery, Receipt, RecordSource } from '../../toolkit/client/consumer/record-source.ts';
+import type { Delivery, RecordSource } from '../../toolkit/client/consumer/record-source.ts';
 import { failuresSentence } from '../../toolkit/client/filter/failures.ts';
 import { RecordMatcher } from '../../toolkit/client/filter/record-matcher.ts';
 import { checkPlainSchemas } from '../../toolkit/client/schemas/field-schemas.ts';
 import { formatDuration } from '../../toolkit/control-api/time/duration.ts';
 import { TestkitError } from '../../toolkit/public/errors.ts';
-import type { RecordData } from '../../toolkit/public/records.ts';
+import { BlockPrinter } from './block-printer.ts';
 import { type OpenSource, openSource, type SourceFlags } from './consume-source.ts';
 import type { Context } from './context.ts';
 import { interruptibly } from './interruption.ts';
@@ -54,12 +52,11 @@ class RecordPrinter {
   readonly #matcher: RecordMatcher | null;
   readonly #decode: Decode | null;
   readonly #format: ReturnType<typeof recordFormatter>;
-  readonly #budget: SliceBudget;
+  readonly #blocks: BlockPrinter;
   /** Aborts at the timeout or at Ctrl-C. Only Ctrl-C also abandons a write. */
   readonly #stopped = new AbortController();
   #searched = 0;
   #matched = 0;
-  #printed = 0;
 
   constructor(context: Context, topics: readonly string[], flags: ConsumeFlags) {
     const { filter, search } = flags;
@@ -79,7 +76,7 @@ class RecordPrinter {
     // Only the key of an internal record says which group or transaction its value belongs to.
     const showsKey = context.output.isTerminal && this.#decode !== null && topics.some(isInternalTopic);
     this.#format = recordFormatter(showsKey ? { keySeparator: '\t', ...flags } : flags, context.output);
-    this.#budget = timeSlices(context.session);
+    this.#blocks = new BlockPrinter(context.session, context.output);
   }
 
   async printAll({ source, skipsRecords }: OpenSource, interrupted: AbortSignal): Promise<void> {
@@ -106,7 +103,7 @@ class RecordPrinter {
   }
 
   get #wanted(): number {
-    return (this.#flags.max ?? Number.POSITIVE_INFINITY) - this.#printed;
+    return (this.#flags.max ?? Number.POSITIVE_INFINITY) - this.#blocks.count;
   }
 
   async #print({ records, receipt }: Delivery, interrupted: AbortSignal): Promise<void> {
@@ -117,36 +114,19 @@ class RecordPrinter {
     this.#matched += matches.length;
     const wanted = matches.slice(0, this.#wanted);
     for await (const decoded of this.#decode === null ? [wanted] : this.#decode(wanted, signal)) {
-      if (receipt === undefined) await this.#write(decoded, interrupted);
-      else await this.#writeEach(decoded, receipt, interrupted);
+      // Without a group, the timeout does not discard records that have been read.
+      for await (const block of this.#blocks.blocksOf(decoded, receipt, receipt === undefined ? interrupted : signal))
+        await this.#blocks.write(block, this.#format(block), { receipt, interrupted });
       if (receipt?.isRevoked() === true) return;
     }
     // With --max, the group continues right after the last printed record, wherever the fetch has ended.
     if (this.#wanted > 0) receipt?.consumedAll();
   }
 
-  /** A failed write does not say how much of it arrived, so a member of a group writes one record at a time. */
-  async #writeEach(records: readonly RecordData[], receipt: Receipt, interrupted: AbortSignal): Promise<void> {
-    for (const record of records) {
-      // Writes to a file or a terminal never wait, and would keep the heartbeats from running.
-      if (this.#budget.isSpent()) await this.#budget.nextIteration();
-      this.#stopped.signal.throwIfAborted();
-      if (receipt.isRevoked()) return;
-      await this.#write([record], interrupted);
-      receipt.consumed(record);
-    }
-  }
-
-  /** The next fetch waits for this write, so a slow pipe cannot make records pile up in memory. */
-  async #write(records: readonly RecordData[], interrupted: AbortSignal): Promise<void> {
-    if (records.length > 0) await unlessAborted(this.#context.output.write(this.#format(records)), interrupted);
-    this.#printed += records.length;
-  }
-
   #showProgress({ progress }: RecordSource): void {
     const { output } = this.#context;
     const failed = this.#matcher!.failures.count;
-    const counts = `${this.#printed} found${failed === 0 ? '' : `, ${failed} failed`}`;
+    const counts = `${this.#blocks.count} found${failed === 0 ? '' : `, ${failed} failed`}`;
     if (progress.remaining > 0) output.progress(`Searched ${scanProgress(progress)}: ${counts}`);
     else if (this.#matched === 0 && this.#searched > 0)
       output.progress(`Searched ${counted(this.#searched, 'record')}: ${counts}. Waiting for more.`);
@@ -164,8 +144,8 @@ class RecordPrinter {
     const noun = this.#matcher === null ? 'record' : 'matching record';
     const progress =
       max === undefined
-        ? `${counted(this.#printed, noun)}, before the end`
-        : `${this.#printed} of ${counted(max, noun)}`;
+        ? `${counted(this.#blocks.count, noun)}, before the end`
+        : `${this.#blocks.count} of ${counted(max, noun)}`;
     const topics = `${this.#topics.length === 1 ? 'topic' : 'topics'} ${listed(this.#topics, quoted)}`;
     const sentences = [
       `Timed out after ${formatDuration(timeout!)} with ${progress} of ${topics}.`,

@@ -18,7 +18,7 @@ export interface OutputFlags extends FormatFlags {
 }
 
 /** A string is this program's or the user's own text. A Buffer is a record's data, which a terminal must not act on. */
-type Part = string | Buffer;
+export type Part = string | Buffer;
 
 export function recordFormatter(
   flags: OutputFlags,
@@ -28,7 +28,10 @@ export function recordFormatter(
   // A tab can only be whitespace between the tokens of a JSON value, where an escape would be invalid.
   const shown = (line: string): string => (isTerminal ? printable(line.replaceAll('\t', ' ')) : line);
   if (isJson) return (records) => records.map((record) => `${shown(shownRecordToJson(record, flags))}\n`).join('');
-  const template = flags.format ?? templateOf(flags);
+  // A pipe gets bytes, so the fixed parts are encoded once.
+  const template = (flags.format ?? templateOf(flags)).map((token) =>
+    isToken(token) || isTerminal ? token : Buffer.from(token),
+  );
   // With a format string, kcat and rpk print nothing for null.
   const nullText = flags.null ?? (flags.format === undefined ? 'null' : '');
   return (records) => {
@@ -112,10 +115,18 @@ function oneLine(json: string | undefined): Buffer | undefined {
   return /[\t\r\n]/.test(json) ? runToCompletion(withoutWhitespace(Buffer.from(json))) : Buffer.from(json);
 }
 
-function joined(parts: readonly Part[]): Buffer {
-  const bytes = Buffer.allocUnsafe(parts.reduce((sum, part) => sum + Buffer.byteLength(part), 0));
+export function joined(parts: readonly Part[]): Buffer {
+  let length = 0;
+  for (const part of parts) length += typeof part === 'string' ? Buffer.byteLength(part) : part.length;
+  const bytes = Buffer.allocUnsafe(length);
   let position = 0;
-  for (const part of parts)
-    position += typeof part === 'string' ? bytes.write(part, position) : part.copy(bytes, position);
+  for (const part of parts) {
+    if (typeof part === 'string') position += bytes.write(part, position);
+    else {
+      // This is faster than Buffer's own `copy` for small parts.
+      bytes.set(part, position);
+      position += part.length;
+    }
+  }
   return bytes;
 }

@@ -1,15 +1,16 @@
 /** `kafka-console-consumer`, and Confluent's variants of it, which differ only in their default formatter. */
 
 import { unlessAborted } from '../../../base/abortable-waits.ts';
-import { timeSlices } from '../../../base/time-slices.ts';
 import { partitionName } from '../../../toolkit/client/admin/phrases.ts';
 import type { ClientSession } from '../../../toolkit/client/client-session.ts';
 import type { Delivery } from '../../../toolkit/client/consumer/record-source.ts';
 import type { BatchRecord } from '../../../toolkit/client/records/fetched-batches.ts';
 import { TestkitError } from '../../../toolkit/public/errors.ts';
 import type { SchemaType } from '../../../toolkit/public/schemas.ts';
+import { BlockPrinter } from '../../client/block-printer.ts';
 import { interruptibly } from '../../client/interruption.ts';
 import { ignoreClosedOutput } from '../../client/output.ts';
+import { joined, type Part } from '../../client/record-output.ts';
 import { exceptionOf } from '../exceptions.ts';
 import { FORMATS, registrySession, typeOfClass } from '../schemas/registry.ts';
 import { SCHEMA_FORMATTER_PROPERTIES, schemaFormatter } from '../schemas/schema-formatter.ts';
@@ -21,7 +22,7 @@ import { subscriptionOptions } from './consumer-settings.ts';
 import { defaultFormatter, FORMATTER_PROPERTIES } from './formatter.ts';
 import { CONSUMER_CLIENT_ID, Subscription } from './subscription.ts';
 
-type Formatter = (record: BatchRecord) => Promise<Buffer>;
+type Formatter = (record: BatchRecord) => Part[] | Promise<Part[]>;
 
 const CONNECT_MS_MIN = 2000;
 const FORMATTER_CLASS =
@@ -65,7 +66,7 @@ export const kafkaConsoleConsumer = (type?: SchemaType): Tool => ({
         // Scripts search for this line of Kafka's.
         await subscription
           .close()
-          .finally(() => streams.stderr.write(`Processed a total of ${printer.count} messages\n`));
+          .finally(() => streams.stderr.write(`Processed a total of ${printer.blocks.count} messages\n`));
         if (options.has('enable-systest-events')) await output.lines(['shutdown_complete']);
       }
     });
@@ -74,7 +75,7 @@ export const kafkaConsoleConsumer = (type?: SchemaType): Tool => ({
 });
 
 class Printer {
-  count = 0;
+  readonly blocks: BlockPrinter;
   readonly timeoutMs: number;
   readonly #countMax: number;
   readonly #context: ToolContext;
@@ -89,10 +90,11 @@ class Printer {
     this.#context = context;
     this.#session = session;
     this.#format = format;
+    this.blocks = new BlockPrinter(session, context.output);
   }
 
   async printAll(subscription: Subscription, interrupted: AbortSignal): Promise<void> {
-    while (this.count < this.#countMax) {
+    while (this.blocks.count < this.#countMax) {
       const delivery = await this.#receive(subscription, interrupted);
       if (delivery === null) {
         const timeout = exceptionOf('REQUEST_TIMED_OUT');
@@ -121,19 +123,24 @@ class Printer {
     }
   }
 
-  /** Records are written one at a time, so that the group commits exactly those that were printed. */
   async #print({ records, receipt }: Delivery, interrupted: AbortSignal): Promise<void> {
-    const budget = timeSlices(this.#session);
-    for (const record of records) {
-      if (budget.isSpent()) await budget.nextIteration();
-      interrupted.throwIfAborted();
-      if (this.count >= this.#countMax || receipt?.isRevoked() === true) return;
-      const written = this.#format(record).then((text) => this.#context.output.write(text));
-      await unlessAborted(written, interrupted);
-      this.count++;
-      receipt?.consumed(record);
+    const wanted = records.slice(0, Math.max(0, this.#countMax - this.blocks.count));
+    for await (const block of this.blocks.blocksOf(wanted, receipt, interrupted)) {
+      const parts: Part[] = [];
+      let count = 0;
+      try {
+        for (; count < block.length; count++) {
+          const line = this.#format(block[count]!);
+          for (const part of line instanceof Promise ? await unlessAborted(line, interrupted) : line) parts.push(part);
+        }
+      } finally {
+        // The records before one that cannot be formatted are printed.
+        if (!interrupted.aborted && receipt?.isRevoked() !== true)
+          await this.blocks.write(block.slice(0, count), joined(parts), { receipt, interrupted });
+      }
     }
-    receipt?.consumedAll();
+    interrupted.throwIfAborted();
+    if (wanted.length === records.length && receipt?.isRevoked() === false) receipt.consumedAll();
   }
 }
 
@@ -147,7 +154,7 @@ async function formatterOf(context: ToolContext, connection: Connection, byDefau
       `Ottla does not implement --formatter ${className}. "ottla consume --decode" decodes internal topics and records that have a schema.`,
     );
   }
-  if (kind === 'NoOp') return async () => Buffer.alloc(0);
+  if (kind === 'NoOp') return () => [];
   const properties = pluginProperties(context, 'formatter', type ? SCHEMA_FORMATTER_PROPERTIES : FORMATTER_PROPERTIES);
   for (const field of ['key', 'value']) {
     const deserializer = options.get(`${field}-deserializer`);
@@ -158,17 +165,21 @@ async function formatterOf(context: ToolContext, connection: Connection, byDefau
   const format = type
     ? schemaFormatter(type, properties, { session: await registrySession(connection, properties), isTerminal })
     : defaultFormatter(properties, output);
-  return async (record) => {
+  const skipped = (record: BatchRecord, error: unknown): Part[] => {
+    // Skipping a record while the registry is unavailable would commit its offset.
+    if (!(error instanceof TestkitError && error.code === 'OTTLA_INVALID_ARGUMENT')) throw error;
+    const problem = `Cannot print offset ${record.offset} of ${partitionName(record)}. ${error.message}`;
+    if (!options.has('skip-message-on-error'))
+      throw new ToolError(`${problem} Use --skip-message-on-error to continue.`);
+    output.warn(problem);
+    return [];
+  };
+  return (record) => {
     try {
-      return await format(record);
+      const line = format(record);
+      return line instanceof Promise ? line.catch((error: unknown) => skipped(record, error)) : line;
     } catch (error) {
-      // Skipping a record while the registry is unavailable would commit its offset.
-      if (!(error instanceof TestkitError && error.code === 'OTTLA_INVALID_ARGUMENT')) throw error;
-      const problem = `Cannot print offset ${record.offset} of ${partitionName(record)}. ${error.message}`;
-      if (!options.has('skip-message-on-error'))
-        throw new ToolError(`${problem} Use --skip-message-on-error to continue.`);
-      output.warn(problem);
-      return Buffer.alloc(0);
+      return skipped(record, error);
     }
   };
 }

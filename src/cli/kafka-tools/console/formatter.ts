@@ -1,6 +1,7 @@
 /** The output of Kafka's DefaultMessageFormatter. */
 import { printable } from '../../../base/printable.ts';
 import type { BatchRecord } from '../../../toolkit/client/records/fetched-batches.ts';
+import type { Part } from '../../client/record-output.ts';
 import { deserializerOf } from './deserializers.ts';
 import { isOn, type Properties } from './properties.ts';
 
@@ -14,8 +15,7 @@ export const FORMATTER_PROPERTIES = [
   'null.literal',
 ];
 
-type Part = string | Buffer;
-export type Formatter = (record: BatchRecord) => Buffer;
+export type Formatter = (record: BatchRecord) => Part[];
 
 export function defaultFormatter(properties: Properties, { isTerminal }: { readonly isTerminal: boolean }): Formatter {
   const nullLiteral = Buffer.from(properties.get('null.literal') ?? 'null');
@@ -42,10 +42,17 @@ export function defaultFormatter(properties: Properties, { isTerminal }: { reado
   const fields = FIELDS.filter((field) => isOn(properties, `print.${field}`, field === 'value'));
   const fieldEnd = Buffer.from(properties.get('key.separator') ?? '\t');
   const lineEnd = Buffer.from(properties.get('line.separator') ?? '\n');
-  const bytesOf = (part: Part): Buffer =>
-    Buffer.from(isTerminal ? part.toString().replace(/[^\t\n]+/g, printable) : part);
-  return (record) =>
-    Buffer.concat(
-      fields.flatMap((field) => [...parts[field](record).map(bytesOf), field === fields.at(-1) ? lineEnd : fieldEnd]),
-    );
+  const shown = (part: Part): Part => (isTerminal ? part.toString().replace(/[^\t\n]+/g, printable) : part);
+  const writers = fields.map((field, index) => ({
+    partsOf: parts[field],
+    end: index === fields.length - 1 ? lineEnd : fieldEnd,
+  }));
+  return (record) => {
+    const line: Part[] = [];
+    for (const { partsOf, end } of writers) {
+      for (const part of partsOf(record)) line.push(shown(part));
+      line.push(end);
+    }
+    return line;
+  };
 }

@@ -10,6 +10,7 @@ import { type Json, parseExactJson, printExactJson } from '../../../toolkit/json
 import { invalid } from '../../../toolkit/public/errors.ts';
 import type { SchemaType } from '../../../toolkit/public/schemas.ts';
 import { DEPTH_MAX, SchemaError, ValueError } from '../../../toolkit/schema-formats/parsed-schema.ts';
+import type { Part } from '../../client/record-output.ts';
 import { deserializerOf } from '../console/deserializers.ts';
 import { defaultFormatter } from '../console/formatter.ts';
 import { isOn, type Properties } from '../console/properties.ts';
@@ -41,7 +42,7 @@ export function schemaFormatter(
   type: SchemaType,
   properties: Properties,
   { session, isTerminal }: { readonly session: RegistrySession; readonly isTerminal: boolean },
-): (record: BatchRecord) => Promise<Buffer> {
+): (record: BatchRecord) => Promise<Part[]> {
   refuseSerializerProperties(properties);
   if (isOn(properties, 'use.latest.version'))
     throw invalid(
