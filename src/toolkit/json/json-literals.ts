@@ -8,7 +8,7 @@ const SURROGATE_PAIR = /^\\ud[89ab]..\\ud[c-f]/i;
 const UNICODE_ESCAPE_BYTES = 6;
 
 export function isWhitespace(byte: number): boolean {
-  return byte === 0x20 || byte === 0x0a || byte === 0x0d || byte === 0x09;
+  return byte <= 0x20 && (byte === 0x20 || byte === 0x0a || byte === 0x0d || byte === 0x09);
 }
 
 export function hasLineBreak(source: Buffer): boolean {

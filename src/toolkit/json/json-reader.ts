@@ -11,6 +11,7 @@ export const OPEN_OBJECT = 0x7b;
 const CLOSING = 2;
 const COMMA = 0x2c;
 const COLON = 0x3a;
+const MINUS = 0x2d;
 const END = -1;
 const WORDS = ['true', 'false', 'null'];
 const UTF8 = new TextDecoder('utf-8', { ignoreBOM: true });
@@ -93,7 +94,7 @@ export class JsonReader<Bytes extends Uint8Array = Buffer> {
     do {
       if (this.#isStepOver()) yield;
       if (++this.#values > this.#valuesMax) throw new JsonLimitError(`more than ${this.#valuesMax} values`);
-      if (open.at(-1) === OPEN_OBJECT) {
+      if (open.length > 0 && open[open.length - 1] === OPEN_OBJECT) {
         this.#expect(QUOTE);
         while (!this.#skipString()) yield;
         this.#expect(COLON);
@@ -106,9 +107,13 @@ export class JsonReader<Bytes extends Uint8Array = Buffer> {
           continue;
         }
       } else if (this.#accept(QUOTE)) while (!this.#skipString()) yield;
-      else if (first === 0x2d || isDigit(first)) yield* this.#skipNumber();
-      else this.#skipWord();
-      while (open.length > 0 && !this.hasNext(open.at(-1)!)) open.pop();
+      else if (first === MINUS || isDigit(first)) {
+        if (first === MINUS) this.#position++;
+        if (!this.#acceptAnyOf('0')) while (!this.#skipDigits()) yield;
+        if (this.#acceptAnyOf('.')) while (!this.#skipDigits()) yield;
+        if (this.#acceptExponent()) while (!this.#skipDigits()) yield;
+      } else this.#skipWord();
+      while (open.length > 0 && !this.hasNext(open[open.length - 1]!)) open.pop();
     } while (open.length > 0);
     return this.#bytes.subarray(start, this.#position) as Bytes;
   }
@@ -142,9 +147,12 @@ export class JsonReader<Bytes extends Uint8Array = Buffer> {
       while (position < end && isPlain(bytes[position]!)) position++;
       this.#position = position;
       if (position === this.#stepEnd) continue;
-      if (bytes[position] === BACKSLASH) this.#skipEscape();
-      else if (this.#acceptAnyOf('"')) return true;
-      else throw this.#unexpected();
+      if (bytes[position] === QUOTE) {
+        this.#position++;
+        return true;
+      }
+      if (bytes[position] !== BACKSLASH) throw this.#unexpected();
+      this.#skipEscape();
     }
     return false;
   }
@@ -156,13 +164,10 @@ export class JsonReader<Bytes extends Uint8Array = Buffer> {
     for (let digit = 0; digit < 4; digit++) if (!this.#acceptAnyOf('0123456789abcdefABCDEF')) throw this.#unexpected();
   }
 
-  *#skipNumber(): Steps<void> {
-    this.#acceptAnyOf('-');
-    if (!this.#acceptAnyOf('0')) while (!this.#skipDigits()) yield;
-    if (this.#acceptAnyOf('.')) while (!this.#skipDigits()) yield;
-    if (!this.#acceptAnyOf('eE')) return;
+  #acceptExponent(): boolean {
+    if (!this.#acceptAnyOf('eE')) return false;
     this.#acceptAnyOf('+-');
-    while (!this.#skipDigits()) yield;
+    return true;
   }
 
   /** Requires a digit. Returns false if a step's worth of digits is followed by another one. */
@@ -179,7 +184,8 @@ export class JsonReader<Bytes extends Uint8Array = Buffer> {
   #skipWord(): void {
     const word = WORDS.find((each) => each.charCodeAt(0) === this.#bytes[this.#position]);
     if (word === undefined) throw this.#unexpected();
-    for (const letter of word) if (!this.#acceptAnyOf(letter)) throw this.#unexpected();
+    for (let index = 0; index < word.length; index++, this.#position++)
+      if (this.#bytes[this.#position] !== word.charCodeAt(index)) throw this.#unexpected();
   }
 
   /** Unlike `#accept`, this skips no whitespace. */

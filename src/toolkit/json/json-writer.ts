@@ -47,9 +47,17 @@ function isShortScalar(value: unknown): boolean {
 
 /** Writes text or valid UTF-8 as a string, with an escape for every character that a terminal acts on. */
 export function* writeString(text: string | Buffer, output: JsonOutput): Steps<void> {
-  output.text += '"';
-  yield* writeText(text, output, (part) => printable(JSON.stringify(part)).slice(1, -1));
-  output.text += '"';
+  if (text.length <= BYTES_PER_STEP) output.text += stringLiteral(text.toString());
+  else {
+    output.text += '"';
+    yield* writeText(text, output, (part) => stringLiteral(part).slice(1, -1));
+    output.text += '"';
+  }
+}
+
+export function stringLiteral(text: string): string {
+  // Most text has nothing to escape, and one test for that is much faster than the two conversions.
+  return /[^ !#-[\]-~]/.test(text) ? printable(JSON.stringify(text)) : `"${text}"`;
 }
 
 /** Writes text or valid UTF-8. No part that `convert` receives ends inside a character. */

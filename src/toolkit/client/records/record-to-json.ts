@@ -6,8 +6,8 @@ import { isUtf8 } from 'node:buffer';
 import { printable } from '../../../base/printable.ts';
 import { CHEAP_ITEMS_PER_STEP, runToCompletion, type Steps } from '../../../base/steps.ts';
 import { BYTES_PER_STEP, hasLineBreak, withoutWhitespace } from '../../json/json-literals.ts';
-import { assertJson, JsonLimitError, JsonSyntaxError } from '../../json/json-reader.ts';
-import { type JsonOutput, writeBase64, writeString, writeText } from '../../json/json-writer.ts';
+import { JsonLimitError, JsonReader, JsonSyntaxError } from '../../json/json-reader.ts';
+import { type JsonOutput, stringLiteral, writeBase64, writeString, writeText } from '../../json/json-writer.ts';
 import type { RecordData, RecordEncoding } from '../../public/records.ts';
 import type { EncodedRecord } from './encoded-record.ts';
 
@@ -24,9 +24,7 @@ export function recordToJson(record: RecordData, encoding?: RecordEncoding): str
 
 export function* writeRecord(record: RecordData, output: JsonOutput, encoding?: RecordEncoding): Steps<void> {
   const { topic, partition, offset, transaction } = record;
-  output.text += '{"topic":';
-  yield* writeString(topic, output);
-  output.text += `,"partition":${partition},"offset":${offset},"timestamp":${record.exactTimestamp ?? record.timestamp},`;
+  output.text += `{"topic":${stringLiteral(topic)},"partition":${partition},"offset":${offset},"timestamp":${record.exactTimestamp ?? record.timestamp},`;
   const isFixed = encoding === 'base64';
   yield* isFixed ? writeBase64Content(record, output) : writeContent(record, output);
   if (isFixed || transaction !== undefined) output.text += `,"transaction":${JSON.stringify(transaction ?? null)}`;
@@ -78,9 +76,9 @@ function* writeNewContent(field: 'key' | 'value', record: EncodedRecord, output:
 }
 
 function* writeContent({ key, value, rawHeaders }: RecordData, output: JsonOutput): Steps<void> {
-  yield* writeMember('key', key, output, writeDocumentOrString);
+  yield* writeMember('key', key, output, mayBeDocument(key) && (yield* isJson(key)) ? writeText : writeString);
   output.text += ',';
-  yield* writeMember('value', value, output, writeDocumentOrString);
+  yield* writeMember('value', value, output, mayBeDocument(value) && (yield* isJson(value)) ? writeText : writeString);
   output.text += ',';
   yield* writeHeadersMember(rawHeaders, output);
 }
@@ -125,16 +123,18 @@ function* writeMember(
   }
 }
 
-function* writeDocumentOrString(text: Buffer, output: JsonOutput): Steps<void> {
-  yield* (yield* isDocument(text)) ? writeText(text, output) : writeString(text, output);
+/** If such a text is JSON, parsing it as a key or value gives the same bytes again. */
+function mayBeDocument(text: Buffer | null): text is Buffer {
+  if (text === null) return false;
+  const [first, last] = [text[0], text[text.length - 1]];
+  return ((first === 0x7b && last === 0x7d) || (first === 0x5b && last === 0x5d)) && !hasLineBreak(text);
 }
 
-/** Whether parsing the text as a key or value would give the same bytes again. */
-function* isDocument(text: Buffer): Steps<boolean> {
-  const ends = String.fromCharCode(text[0] ?? 0, text[text.length - 1] ?? 0);
-  if ((ends !== '{}' && ends !== '[]') || hasLineBreak(text)) return false;
+function* isJson(text: Buffer): Steps<boolean> {
+  const reader = new JsonReader(text, { depthMax: DEPTH_MAX });
   try {
-    yield* assertJson(text, { depthMax: DEPTH_MAX });
+    yield* reader.value();
+    reader.assertEnd();
     return true;
   } catch (error) {
     if (error instanceof JsonSyntaxError || error instanceof JsonLimitError) return false;
