@@ -1,8 +1,11 @@
 /** `ottla copy` */
 import type { Command } from 'commander';
 import { counted, quoted } from '../../base/phrases.ts';
+import { checkedInput } from '../../toolkit/client/checked-input.ts';
 import { decodeCursor } from '../../toolkit/client/copy/copy-cursor.ts';
+import { copyRecords } from '../../toolkit/client/copy/copy-records.ts';
 import { failuresSentence } from '../../toolkit/client/filter/failures.ts';
+import { KAFKA_OPERATIONS } from '../../toolkit/control-api/kafka-operations.ts';
 import type { CopyOptions, CopyStep } from '../../toolkit/public/copy.ts';
 import { TestkitError } from '../../toolkit/public/errors.ts';
 import { addExamples, addRegistryFlag, type Select } from './client-command.ts';
@@ -13,9 +16,6 @@ import { type Output, scanProgress } from './output.ts';
 import { configuredPartitioner, PARTITIONER_HELP, partitionerOption } from './partitioner-choice.ts';
 
 type Copy = CopyOptions & { readonly topic: string };
-
-/** Ctrl-C takes effect between two steps, so that the count of copied records is exact. */
-const STEP_MS = 300;
 
 export function defineCopy(copy: Command, select: Select): void {
   copy
@@ -72,16 +72,22 @@ export function defineCopy(copy: Command, select: Select): void {
   );
 }
 
-async function copyAll({ kafka, output, session }: Context, copy: Copy, interrupted: AbortSignal): Promise<void> {
+async function copyAll({ output, session }: Context, copy: Copy, interrupted: AbortSignal): Promise<void> {
   const missing: unknown = await session.client.topic(copy.to).then(
     () => null,
     (error: unknown) => error,
   );
-  let step = await kafka('copyRecords', { ...copy, stepMs: STEP_MS });
-  while (step.cursor !== null && !interrupted.aborted) {
-    output.progress(`Read ${scanProgress(step)}: ${step.copied} ${copy.dryRun === true ? 'found' : 'copied'}`);
-    step = await kafka('copyRecords', { ...copy, stepMs: STEP_MS, cursor: step.cursor });
-  }
+  // Ctrl-C takes effect between two writes, so that the count of copied records is exact.
+  const step = await copyRecords(
+    session,
+    checkedInput<'copyRecords'>(KAFKA_OPERATIONS.copyRecords, copy),
+    (progress) => {
+      output.progress(
+        `Read ${scanProgress(progress)}: ${progress.copied} ${copy.dryRun === true ? 'found' : 'copied'}`,
+      );
+      return !interrupted.aborted;
+    },
+  );
   for (const note of step.notes) output.warn(note);
   if (step.copied > 0 && missing instanceof TestkitError && missing.code === 'OTTLA_NOT_FOUND') {
     output.warn(

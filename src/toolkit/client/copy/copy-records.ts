@@ -26,7 +26,14 @@ type Query = Input<'copyRecords'>;
 
 const FIELDS = ['key', 'value'] as const;
 
-export async function copyRecords(session: ClientSession, query: Query): Promise<CopyStep> {
+/** Receives the progress after each write, and returns whether the copy continues. */
+export type CopyWatcher = (progress: Pick<CopyStep, 'copied' | 'scanned' | 'remaining'>) => boolean;
+
+export async function copyRecords(
+  session: ClientSession,
+  query: Query,
+  watch: CopyWatcher = () => true,
+): Promise<CopyStep> {
   const { topic, filter, search, cursor, max = Number.POSITIVE_INFINITY } = query;
   assertValid(query);
   const earlier = cursor === undefined ? null : decodeCursor(cursor);
@@ -45,14 +52,14 @@ export async function copyRecords(session: ClientSession, query: Query): Promise
     progress ??= await beginCopy(session, query, topicId);
     if (earlier === null && query.dryRun === true)
       startCursor = encodeCursor({ ...progress, failures: matcher.failures });
-    await copyStep(session, query, { progress, matcher, partitionCount: partitions.length });
+    await copyStep(session, query, { progress, matcher, partitionCount: partitions.length, watch });
   } catch (error) {
     throw query.dryRun === true || progress === null ? error : withProgress(withPackageFailure(error), topic, progress);
   }
   const { copied, scanned, plain } = progress;
   const { failures } = matcher;
   const ranges = copied >= max ? [] : progress.ranges.filter(isUnread);
-  const remaining = ranges.reduce((sum, { offset, endOffset }) => sum + endOffset - offset, 0);
+  const remaining = remainingIn(ranges);
   const plainFields = remaining === 0 ? FIELDS.filter((field) => plain[field]) : [];
   return {
     copied,
@@ -127,7 +134,12 @@ async function beginCopy(session: ClientSession, query: Query, topicId: string):
 async function copyStep(
   session: ClientSession,
   query: Query,
-  { progress, matcher, partitionCount }: { progress: CopyProgress; matcher: RecordMatcher; partitionCount: number },
+  {
+    progress,
+    matcher,
+    partitionCount,
+    watch,
+  }: { progress: CopyProgress; matcher: RecordMatcher; partitionCount: number; watch: CopyWatcher },
 ): Promise<void> {
   const { topic, max = Number.POSITIVE_INFINITY, stepMs = Number.POSITIVE_INFINITY } = query;
   const { since = Number.NEGATIVE_INFINITY, until = Number.POSITIVE_INFINITY } = query;
@@ -158,7 +170,12 @@ async function copyStep(
       progress.partitioners = partitionersThatFit(progress.partitioners, records, partitionCount);
     }
     if (scanned > 0) deadlineMs = Math.min(deadlineMs, readAtMs + stepMs);
+    if (!watch({ ...progress, remaining: remainingIn(ranges) })) return;
   } while (ranges.some(isUnread) && progress.copied < max && session.clock.monotonicMs() < deadlineMs);
+}
+
+function remainingIn(ranges: readonly UnreadRange[]): number {
+  return ranges.reduce((sum, { offset, endOffset }) => sum + endOffset - offset, 0);
 }
 
 function isUnread({ offset, endOffset }: UnreadRange): boolean {

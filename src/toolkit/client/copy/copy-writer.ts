@@ -7,7 +7,7 @@ import { TestkitError } from '../../public/errors.ts';
 import type { RecordData } from '../../public/records.ts';
 import type { ClientSession } from '../client-session.ts';
 import { checkRecords } from '../records/batch-plan.ts';
-import type { EncodedRecord } from '../records/encoded-record.ts';
+import type { EncodedRecord, RecordDraft } from '../records/encoded-record.ts';
 import { recordSize } from '../records/fetched-batches.ts';
 import { IdleProducers } from '../records/idle-producers.ts';
 import { isHashed, sampledPartitioner } from '../records/key-sample.ts';
@@ -37,6 +37,8 @@ export class CopyWriter {
   readonly #options: CopyOptions;
   readonly #source: Source;
   readonly #idle = new IdleProducers();
+  /** A producer's compression and partitioner are fixed, so there is one for each combination that occurs. */
+  readonly #producers = new Map<string, Producer>();
   #target: TargetTopic | undefined;
   /** Only a dry run has this. */
   #preview: TargetPreview | undefined;
@@ -69,7 +71,11 @@ export class CopyWriter {
     const nameOf = (index: number): string =>
       `offset ${records[index]!.offset} of partition ${records[index]!.partition}`;
     if (this.#preview === undefined) {
-      await new Producer(session, { compression, partitioner }).sendAll([{ topic: to, records: copies, nameOf }]);
+      const kind = `${compression} ${partitioner}`;
+      const producer =
+        this.#producers.get(kind) ?? new Producer(session, { compression, partitioner, isStreaming: true });
+      this.#producers.set(kind, producer);
+      await producer.send({ topic: to, records: copies, nameOf });
     } else {
       const checks = checkRecords(this.#preview, copies, { compression, nameOf, nowMs: session.clock.nowMs() });
       await runTimeSliced(checks, timeSlices(session));
@@ -92,15 +98,12 @@ export class CopyWriter {
     const { keepPartitions, keepTimestamps, partitioner } = this.#options;
     // Records without a key stay together, which keeps their order.
     const keepsKeyless = partitioner !== 'random' && partitionOf(null, count, partitioner) === null;
-    return records.map(
-      ({ key, value, rawHeaders, partition, timestamp, exactTimestamp }): EncodedRecord => ({
-        key,
-        value,
-        headers: rawHeaders,
-        ...(keepPartitions === true || (key === null && keepsKeyless) ? { partition: partition % count } : {}),
-        ...(keepTimestamps === true && timestamp >= 0 ? { timestamp: exactTimestamp ?? timestamp } : {}),
-      }),
-    );
+    return records.map(({ key, value, rawHeaders, partition, timestamp, exactTimestamp }) => {
+      const copy: RecordDraft = { key, value, headers: rawHeaders };
+      if (keepPartitions === true || (key === null && keepsKeyless)) copy.partition = partition % count;
+      if (keepTimestamps === true && timestamp >= 0) copy.timestamp = exactTimestamp ?? timestamp;
+      return copy;
+    });
   }
 
   #assertPartitions(count: number): void {

@@ -3,6 +3,7 @@
  * timestamp leaves it on its last value. Taking the oldest of the partitions' next records gives the order of `records`,
  * and needs no state but the offsets, so a later step continues in the same order.
  */
+import { MinHeap } from '../../../base/min-heap.ts';
 import type { RecordData } from '../../public/records.ts';
 import type { ClientSession } from '../client-session.ts';
 import { detached, memoryOf } from '../records/read-topic.ts';
@@ -10,25 +11,34 @@ import { Reader } from '../records/reader.ts';
 import type { Deletion, UnreadRange } from './copy-cursor.ts';
 
 interface Queue {
+  readonly partition: number;
   readonly range: UnreadRange;
   /** The next record is the last item. */
-  readonly records: RecordData[];
+  records: RecordData[];
+  bytes: number;
+  /** The timestamp of the next record, while the queue is in the heap of a merge. */
+  timestamp: number;
   /** The offset after the fetched records. */
   fetchOffset: number;
   /** The parts of the range that the log no longer has. */
   readonly gaps: { readonly offset: number; readonly endOffset: number }[];
 }
 
-const CHUNK = { records: 5000, bytes: 8 * 1024 * 1024 } as const;
+/** Each partition of a write costs the broker an append, so a chunk of many partitions has more records. */
+const CHUNK = { records: 5000, recordsPerPartition: 100, bytes: 8 * 1024 * 1024 } as const;
 /** The partitions of a merge share this memory, but each holds at least one record. */
 const MERGE_BYTES = 16 * 1024 * 1024;
+const SHARING_QUEUES_MAX = 8;
 
 export class RangeReader {
   readonly #session: ClientSession;
   readonly #reader: Reader;
   readonly #queues: ReadonlyMap<number, Queue>;
   readonly #merges: boolean;
-  #queuedBytes = 0;
+  /** The queues that have records, with that of the next record first. */
+  readonly #ready = new MinHeap<Queue>((a, b) => a.timestamp - b.timestamp || a.partition - b.partition);
+  /** Whether a partition that has no queued record may have an older one than the others. */
+  #mustFetch = true;
 
   private constructor(session: ClientSession, reader: Reader, queues: ReadonlyMap<number, Queue>, merges: boolean) {
     this.#session = session;
@@ -44,7 +54,10 @@ export class RangeReader {
     { topic, ranges, merges }: { topic: string; ranges: readonly UnreadRange[]; merges: boolean },
   ): Promise<RangeReader> {
     const queues = new Map<number, Queue>(
-      ranges.map((range) => [range.partition, { range, records: [], fetchOffset: range.offset, gaps: [] }]),
+      ranges.map((range) => [
+        range.partition,
+        { partition: range.partition, range, records: [], bytes: 0, timestamp: 0, fetchOffset: range.offset, gaps: [] },
+      ]),
     );
     const reader = await Reader.open(session, {
       topic,
@@ -59,13 +72,17 @@ export class RangeReader {
   async read(): Promise<RecordData[]> {
     const chunk: RecordData[] = [];
     let bytes = 0;
-    while (chunk.length < CHUNK.records && bytes < CHUNK.bytes) {
-      const record = this.#nextQueue()?.records.pop();
-      if (record !== undefined) {
+    const countMax = Math.max(CHUNK.records, CHUNK.recordsPerPartition * this.#queues.size);
+    while (chunk.length < countMax && bytes < CHUNK.bytes) {
+      const queue = this.#mustFetch ? undefined : this.#ready.pop();
+      if (queue !== undefined) {
+        const record = queue.records.pop()!;
         const size = memoryOf([record]);
         chunk.push(record);
         bytes += size;
-        this.#queuedBytes -= size;
+        queue.bytes -= size;
+        if (queue.records.length > 0) this.#offer(queue);
+        else this.#mustFetch = this.#merges && isUnfetched(queue);
       } else if ((!this.#merges && chunk.length > 0) || !(await this.#fetch(bytes))) break;
     }
     return chunk;
@@ -88,31 +105,31 @@ export class RangeReader {
     return { scanned, deletions };
   }
 
-  /** Returns null if there are no records, or if a partition that must be fetched first may have an older one. */
-  #nextQueue(): Queue | null {
-    let oldest: Queue | null = null;
-    for (const queue of this.#queues.values()) {
-      if (this.#merges && needsFetch(queue)) return null;
-      const record = queue.records.at(-1);
-      if (record === undefined) continue;
-      if (!this.#merges) return queue;
-      if (oldest === null || record.timestamp < oldest.records.at(-1)!.timestamp) oldest = queue;
-    }
-    return oldest;
+  #offer(queue: Queue): void {
+    if (this.#merges) queue.timestamp = queue.records[queue.records.length - 1]!.timestamp;
+    this.#ready.push(queue);
   }
 
-  /** Refills empty queues, and returns whether any record arrived. */
+  /** Refills the queues that are less than half full, which saves requests, and returns whether any record arrived. */
   async #fetch(chunkBytes: number): Promise<boolean> {
-    const partitions = new Set([...this.#queues.values()].filter(needsFetch).map(({ range }) => range.partition));
-    if (partitions.size === 0) return false;
-    const share = { partitions, bytes: MERGE_BYTES / this.#queues.size };
+    const queues = [...this.#queues.values()];
+    const bytes = MERGE_BYTES / queues.length;
+    const low = queues.filter((queue) => isUnfetched(queue) && queue.bytes < bytes / 2);
+    if (low.length === 0) return false;
+    const share = { partitions: new Set(low.map(({ partition }) => partition)), bytes };
     const polled = await this.#reader.poll(this.#merges ? { share } : {});
     const records = polled.filter(({ partition, offset }) => offset < this.#queues.get(partition)!.range.endOffset);
-    for (const record of records.reverse()) {
-      this.#queues.get(record.partition)!.records.push(this.#merges ? detached(record) : record);
+
+    // A queued record keeps its whole response in memory, and each queue may hold the records of another one.
+    const detaches = this.#merges && queues.length > SHARING_QUEUES_MAX;
+    for (const [partition, added] of Map.groupBy(records, (record) => record.partition)) {
+      const queue = this.#queues.get(partition)!;
+      const wasEmpty = queue.records.length === 0;
+      queue.records = (detaches ? added.map(detached) : added).reverse().concat(queue.records);
+      queue.bytes += memoryOf(added);
+      if (wasEmpty) this.#offer(queue);
     }
-    this.#queuedBytes += memoryOf(records);
-    this.#session.onResultBytes?.(this.#queuedBytes + chunkBytes);
+    this.#session.onResultBytes?.(queues.reduce((sum, queue) => sum + queue.bytes, chunkBytes));
     this.#updateQueues();
     return records.length > 0;
   }
@@ -129,9 +146,11 @@ export class RangeReader {
       }
       if (queue.fetchOffset === range.endOffset) this.#reader.stopReading(partition);
     }
+    this.#mustFetch =
+      this.#merges && this.#queues.values().some((queue) => queue.records.length === 0 && isUnfetched(queue));
   }
 }
 
-function needsFetch({ records, fetchOffset, range }: Queue): boolean {
-  return records.length === 0 && fetchOffset < range.endOffset;
+function isUnfetched({ fetchOffset, range }: Queue): boolean {
+  return fetchOffset < range.endOffset;
 }

@@ -47,13 +47,15 @@ export interface FetchOptions {
   readonly offsets: ReadonlyMap<number, number>;
   readonly isolation: Isolation;
   readonly waitMs: number;
+  /** Lowers the size of each partition's part. The first batch of a response is complete even if it is larger. */
+  readonly partitionBytes?: number | undefined;
 }
 
 /** Fetches from the partitions of one topic and one leader. The result may contain errors of single partitions. */
 export async function fetchPartitions(
   client: ClusterClient,
   topic: TopicMetadata,
-  { leaderId, offsets, isolation, waitMs }: FetchOptions,
+  { leaderId, offsets, isolation, waitMs, partitionBytes = PARTITION_BYTES }: FetchOptions,
 ): Promise<readonly FetchedPartition[]> {
   const body = await sendFetch(client, leaderId, {
     topics: [{ topic: topic.name ?? '', topicId: topic.topicId, offsets }],
@@ -61,7 +63,7 @@ export async function fetchPartitions(
     maxWaitMs: waitMs,
     minBytes: 1,
     maxBytes: RESPONSE_BYTES,
-    partitionMaxBytes: PARTITION_BYTES,
+    partitionMaxBytes: Math.ceil(Math.min(partitionBytes, PARTITION_BYTES)),
   });
   assertSuccess(`read topic ${quoted(topic.name ?? '')}`, body);
   return body.responses[0]?.partitions ?? [];

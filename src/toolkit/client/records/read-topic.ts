@@ -179,7 +179,8 @@ export function memoryOf(records: readonly RecordData[]): number {
 /** A record shares its memory with a whole response, so a few matches could otherwise keep all of a topic in memory. */
 export function detached(record: RecordData): RecordData {
   const copy = (bytes: Buffer | null): Buffer | null => bytes && Buffer.from(bytes);
-  const rawHeaders = record.rawHeaders.map(([name, item]) => [name, copy(item)] as const);
+  const { rawHeaders: headers } = record;
+  const rawHeaders = headers.length === 0 ? headers : headers.map(([name, item]) => [name, copy(item)] as const);
   return { ...record, key: copy(record.key), value: copy(record.value), rawHeaders };
 }
 

@@ -19,6 +19,7 @@ import { assertTopicName } from '../topic-names.ts';
 import { abortedBatchTest, BatchDecoder, type BatchSource, batchesOf, readLargeBatch } from './fetched-batches.ts';
 import {
   type FetchedPartition,
+  type FetchOptions,
   fetchPartitions,
   type Isolation,
   leaderless,
@@ -114,6 +115,8 @@ export class Reader {
   #topic: TopicMetadata;
   #refreshAtMs: number;
   #decodedBytes = 0;
+  /** The largest batch so far. A smaller part of a response might hold no complete batch. */
+  #batchBytesMax = 0;
 
   private constructor(session: ClientSession, options: ReadOptions, topic: TopicMetadata) {
     this.#session = session;
@@ -249,8 +252,9 @@ export class Reader {
         (follow || cursor.offset < cursor.endOffset),
     );
     const groups = groupedBy(wanted, ({ partition }) => this.#topic.partitions[partition]?.leaderId ?? -1);
+    const partitionBytes = share && Math.max(share.bytes, this.#batchBytesMax);
     for (const [leaderId, led] of groups) {
-      if (leaderId >= 0 && !this.#fetches.has(leaderId)) this.#startFetch(leaderId, led, waitMs);
+      if (leaderId >= 0 && !this.#fetches.has(leaderId)) this.#startFetch(leaderId, led, { waitMs, partitionBytes });
     }
     const orphan = groups.get(-1)?.[0];
     const failures: unknown[] = orphan === undefined ? [] : [leaderless(this.#topic, orphan.partition)];
@@ -275,10 +279,14 @@ export class Reader {
     if (failures.length > 0) throw failures[0];
   }
 
-  #startFetch(leaderId: number, cursors: readonly Cursor[], waitMs: number): void {
+  #startFetch(
+    leaderId: number,
+    cursors: readonly Cursor[],
+    limits: Pick<FetchOptions, 'waitMs' | 'partitionBytes'>,
+  ): void {
     for (const cursor of cursors) cursor.isFetching = true;
     const offsets = new Map(cursors.map(({ partition, offset }) => [partition, offset]));
-    const options = { leaderId, offsets, isolation: this.isolation, waitMs };
+    const options = { leaderId, offsets, isolation: this.isolation, ...limits };
     const settled = Promise.allSettled([fetchPartitions(this.#session.client, this.#topic, options)]);
     this.#fetches.set(
       leaderId,
@@ -307,6 +315,7 @@ export class Reader {
     const fetchOffset = cursor.offset;
     let bytes = 0;
     for (const batch of batchesOf(fetched)) {
+      this.#batchBytesMax = Math.max(this.#batchBytesMax, batch.length);
       const transaction = isCommitted ? undefined : await cursor.outcomes.of(batch, highWatermark, fetchFrom);
       const isSkipped = isCommitted && isAborted(batch);
       if (isSkipped) this.abortedCount += header.recordCount(batch, 0);

@@ -1,0 +1,39 @@
+import { Readable } from 'node:stream';
+import { expect, it, onTestFinished, vi } from 'vitest';
+import { Output } from '../../../../src/cli/client/output.ts';
+import { clientCli, outputOf } from '../../../support/clients/client-cli.ts';
+import { startTestkit } from '../../../support/clusters/front-ends.ts';
+import { seededRandom } from '../../../support/disks/logs.ts';
+
+it('writes an input of many chunks in order, with progress, and prints it again in a group', async () => {
+  const kafka = await startTestkit('broker', { topics: [{ name: 'lines' }] });
+  const cli = clientCli('--bootstrap', kafka.bootstrapServers);
+  const progress = vi.spyOn(Output.prototype, 'progress');
+  onTestFinished(() => progress.mockRestore());
+  const chunks = Array.from({ length: 200 }, (_, chunk) =>
+    Buffer.from(Array.from({ length: 100 }, (_, line) => `${chunk} ${line}\n`).join('')),
+  );
+  await outputOf(cli('produce lines', { input: Readable.from(chunks) }));
+  expect(progress).toHaveBeenLastCalledWith(expect.stringMatching(/^Wrote 20,?000 records$/));
+  expect(await outputOf(cli('consume lines --until-end --group all'))).toBe(chunks.join(''));
+  expect((await kafka.group('all')).partitions).toMatchObject([{ committedOffset: 20_000 }]);
+});
+
+it('copies many partitions in the order of a plain read, although it refills them in parts', async () => {
+  const kafka = await startTestkit('broker', { topics: [{ name: 'from', partitions: 400 }, { name: 'to' }] });
+  const random = seededRandom(1);
+  const startMs = Date.now();
+  for (let write = 0; write < 10; write++) {
+    // Four partitions have several times their share of the merge's memory.
+    const records = Array.from({ length: 300 }, (_, index) => ({
+      key: `${write} ${index}`,
+      value: 'v'.repeat(random.nextInt(3000)),
+      partition: random.nextInt(index % 3 === 0 ? 400 : 4),
+      timestamp: startMs + write * 10 + random.nextInt(20),
+    }));
+    await kafka.produce('from', records);
+  }
+  await outputOf(clientCli('--bootstrap', kafka.bootstrapServers)('copy from to'));
+  const keysOf = async (topic: string) => (await kafka.records(topic)).map(({ key }) => String(key));
+  expect(await keysOf('to')).toEqual(await keysOf('from'));
+});
