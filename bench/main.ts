@@ -86,6 +86,11 @@ const benches: Record<string, Bench> = {
     run: async (options) => (await import('./cases/recovery.ts')).benchRecovery(options),
     isLong: true,
   },
+  tools: {
+    title: "tools: Ottla's commands against kcat; --only <pattern>, --runs <count> (run separately)",
+    run: async (options) => (await import('./cases/tools.ts')).benchTools(options),
+    isLong: true,
+  },
   soak: {
     title: 'soak: half an hour of producing and consuming, memory must stay flat (run separately)',
     run: async (options) => (await import('./cases/soak.ts')).benchSoak(options),

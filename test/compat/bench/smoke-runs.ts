@@ -30,6 +30,7 @@ export const ALONE: readonly string[] = [
   'backlog',
   'cost',
   'soak',
+  'tools',
 ];
 
 /** These need the built packages, so the tests in test/compat/packages run them. */
