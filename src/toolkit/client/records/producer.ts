@@ -74,6 +74,8 @@ const REPLICATION_TIMEOUT_MS = 3000;
 /** Another replica takes over from a failed disk within this time. A disk or a memory limit that is full stays full. */
 const STORAGE_RETRY_MS = 2000;
 const TARGET_AGE_MAX_MS = 500;
+/** After a smaller write the input is probably idle, and its source may change the topic before the next record. */
+const STREAMING_RECORDS_MIN = 100;
 const ACKS_ALL = -1;
 const NO_IDENTITY: ProducerIdentity = { producerId: -1, producerEpoch: -1 };
 
@@ -141,6 +143,7 @@ export class Producer {
         ...(error.kafkaError && { kafkaError: error.kafkaError }),
       });
     }
+    if (write.acknowledged < STREAMING_RECORDS_MIN) this.#recent = null;
     // A failed write may still have requests in flight, so its ID is not reused.
     if (this.#isIdempotent) this.#idle.release(identity);
     return positions;

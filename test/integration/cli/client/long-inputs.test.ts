@@ -1,4 +1,5 @@
-import { Readable } from 'node:stream';
+import { once } from 'node:events';
+import { PassThrough, Readable } from 'node:stream';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { Output } from '../../../../src/cli/client/output.ts';
 import { clientCli, outputOf } from '../../../support/clients/client-cli.ts';
@@ -36,4 +37,16 @@ it('copies many partitions in the order of a plain read, although it refills the
   await outputOf(clientCli('--bootstrap', kafka.bootstrapServers)('copy from to'));
   const keysOf = async (topic: string) => (await kafka.records(topic)).map(({ key }) => String(key));
   expect(await keysOf('to')).toEqual(await keysOf('from'));
+});
+
+it('creates a topic again that was deleted just after the previous line of a slow input', async () => {
+  const kafka = await startTestkit('broker', { topics: [{ name: 'lines' }] });
+  const [input, stdout] = [new PassThrough(), new PassThrough()];
+  const running = clientCli('--bootstrap', kafka.bootstrapServers)('produce lines --json', { input, stdout });
+  input.write('{"value":"a"}\n');
+  await once(stdout, 'data');
+  await kafka.deleteTopic('lines');
+  input.end('{"value":"b"}\n');
+  await outputOf(running);
+  expect((await kafka.records('lines')).map(({ value }) => String(value))).toEqual(['b']);
 });
