@@ -60,13 +60,15 @@ export class LineWriter {
     this.#stickyIndex = isRoundRobin ? 0 : session.random.nextInt(2 ** 30);
   }
 
-  async write(lines: readonly NumberedRecord[]): Promise<void> {
+  async write(lines: readonly NumberedRecord[], interrupted: AbortSignal): Promise<void> {
     if (lines.length === 0) return;
     const { topic, isSync, onRefused } = this.#options;
     const { partitions } = (await this.#producer.targets([topic]))[0]!.metadata;
     const led = partitions.filter(({ leaderId }) => leaderId >= 0).map(({ partitionIndex }) => partitionIndex);
     const pending: NumberedRecord[] = [];
     for (const { number, record } of lines) {
+      // With --sync, the lines that were parsed ahead can take minutes.
+      if (isSync) interrupted.throwIfAborted();
       const bytes = loneBatchSizeOf(record);
       if (bytes > this.#recordBytesMax) {
         onRefused(

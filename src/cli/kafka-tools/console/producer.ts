@@ -130,7 +130,7 @@ async function writeInput(
       if (stdin.isTTY === true && output.isTerminal) await output.print('>');
       const { done, value } = await unlessAborted(chunks.next(), interrupted);
       if (done === true) return;
-      await writer.write(value);
+      await writer.write(value, interrupted);
     }
   } finally {
     stdin.destroy();
