@@ -1,7 +1,7 @@
 /**
- * Prints records in blocks. A member of a group marks a block as consumed when the output has accepted all of it.
+ * Prints records in blocks. A member of a group marks records as consumed when the output has accepted their write.
  *
- * A failed write does not say how much of it arrived, and a rebalance repeats a block that is still pending. A member's block
+ * A rebalance repeats a write that is still pending, and a timeout takes effect only between blocks. A member's block
  * is therefore a small fraction of what the reader has accepted since it last stalled, so a slow reader gets small ones.
  */
 import { unlessAborted } from '../../base/abortable-waits.ts';
@@ -12,12 +12,15 @@ import type { Receipt } from '../../toolkit/client/consumer/record-source.ts';
 import { recordSize } from '../../toolkit/client/records/fetched-batches.ts';
 import type { RecordData } from '../../toolkit/public/records.ts';
 import type { Output } from './output.ts';
+import { joined, type Part } from './record-output.ts';
 
 const BLOCK_BYTES_MAX = 128 * 1024;
 const BLOCK_FRACTION = 1 / 32;
 /** Even an empty record prints something, such as its offset and its delimiter. */
 const RECORD_BYTES_MIN = 64;
 const STALL_MS = 100;
+/** Linux's PIPE_BUF. A pipe accepts a write of this size completely or not at all. */
+const ATOMIC_BYTES_MAX = 4096;
 
 export class BlockPrinter {
   /** The number of records that the output has accepted. */
@@ -56,6 +59,24 @@ export class BlockPrinter {
       }
       yield records.slice(start, end);
       start = end;
+    }
+  }
+
+  /** Writes the block's formatted records so that Ctrl-C at a full pipe leaves no partial or uncommitted one in it. */
+  async writeAtomically(
+    block: readonly RecordData[],
+    lines: readonly (readonly Part[])[],
+    options: { receipt: Receipt | undefined; interrupted: AbortSignal },
+  ): Promise<void> {
+    for (let start = 0, end = 0; start < lines.length; start = end) {
+      if (options.interrupted.aborted || options.receipt?.isRevoked() === true) return;
+      const parts: Part[] = [];
+      for (let bytes = 0; end < lines.length; end++) {
+        for (const part of lines[end]!) bytes += typeof part === 'string' ? Buffer.byteLength(part) : part.length;
+        if (bytes > ATOMIC_BYTES_MAX && end > start) break;
+        for (const part of lines[end]!) parts.push(part);
+      }
+      await this.write(block.slice(start, end), joined(parts), options);
     }
   }
 

@@ -115,8 +115,15 @@ class RecordPrinter {
     const wanted = matches.slice(0, this.#wanted);
     for await (const decoded of this.#decode === null ? [wanted] : this.#decode(wanted, signal)) {
       // Without a group, the timeout does not discard records that have been read.
-      for await (const block of this.#blocks.blocksOf(decoded, receipt, receipt === undefined ? interrupted : signal))
-        await this.#blocks.write(block, this.#format(block), { receipt, interrupted });
+      for await (const block of this.#blocks.blocksOf(decoded, receipt, receipt === undefined ? interrupted : signal)) {
+        const options = { receipt, interrupted };
+        if (receipt === undefined) await this.#blocks.write(block, this.#format(block), options);
+        else {
+          const lines = block.map((record) => [this.#format([record])]);
+          await this.#blocks.writeAtomically(block, lines, options);
+        }
+      }
+      interrupted.throwIfAborted();
       if (receipt?.isRevoked() === true) return;
     }
     // With --max, the group continues right after the last printed record, wherever the fetch has ended.

@@ -10,7 +10,7 @@ import type { SchemaType } from '../../../toolkit/public/schemas.ts';
 import { BlockPrinter } from '../../client/block-printer.ts';
 import { interruptibly } from '../../client/interruption.ts';
 import { ignoreClosedOutput } from '../../client/output.ts';
-import { joined, type Part } from '../../client/record-output.ts';
+import type { Part } from '../../client/record-output.ts';
 import { exceptionOf } from '../exceptions.ts';
 import { FORMATS, registrySession, typeOfClass } from '../schemas/registry.ts';
 import { SCHEMA_FORMATTER_PROPERTIES, schemaFormatter } from '../schemas/schema-formatter.ts';
@@ -126,17 +126,15 @@ class Printer {
   async #print({ records, receipt }: Delivery, interrupted: AbortSignal): Promise<void> {
     const wanted = records.slice(0, Math.max(0, this.#countMax - this.blocks.count));
     for await (const block of this.blocks.blocksOf(wanted, receipt, interrupted)) {
-      const parts: Part[] = [];
-      let count = 0;
+      const lines: Part[][] = [];
       try {
-        for (; count < block.length; count++) {
-          const line = this.#format(block[count]!);
-          for (const part of line instanceof Promise ? await unlessAborted(line, interrupted) : line) parts.push(part);
+        for (const record of block) {
+          const line = this.#format(record);
+          lines.push(line instanceof Promise ? await unlessAborted(line, interrupted) : line);
         }
       } finally {
         // The records before one that cannot be formatted are printed.
-        if (!interrupted.aborted && receipt?.isRevoked() !== true)
-          await this.blocks.write(block.slice(0, count), joined(parts), { receipt, interrupted });
+        await this.blocks.writeAtomically(block, lines, { receipt, interrupted });
       }
     }
     interrupted.throwIfAborted();
