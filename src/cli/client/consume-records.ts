@@ -16,7 +16,7 @@ import type { Context } from './context.ts';
 import { interruptibly } from './interruption.ts';
 import { ignoreClosedOutput, scanProgress } from './output.ts';
 import { type Decode, type DecodeFlags, recordDecoding } from './record-decoding.ts';
-import { FormatDecoder, withFormats } from './record-formats.ts';
+import { FormatDecoder, type ShownRecord, withFormats } from './record-formats.ts';
 import { type OutputFlags, recordFormatter } from './record-output.ts';
 
 export interface ConsumeFlags extends SourceFlags, OutputFlags, DecodeFlags {
@@ -51,8 +51,7 @@ class RecordPrinter {
   readonly #flags: ConsumeFlags;
   readonly #matcher: RecordMatcher | null;
   readonly #decode: Decode | null;
-  readonly #format: ReturnType<typeof recordFormatter>;
-  readonly #blocks: BlockPrinter;
+  readonly #blocks: BlockPrinter<ShownRecord>;
   /** Aborts at the timeout or at Ctrl-C. Only Ctrl-C also abandons a write. */
   readonly #stopped = new AbortController();
   #searched = 0;
@@ -75,8 +74,8 @@ class RecordPrinter {
     this.#decode = recordDecoding(context, flags);
     // Only the key of an internal record says which group or transaction its value belongs to.
     const showsKey = context.output.isTerminal && this.#decode !== null && topics.some(isInternalTopic);
-    this.#format = recordFormatter(showsKey ? { keySeparator: '\t', ...flags } : flags, context.output);
-    this.#blocks = new BlockPrinter(context.session, context.output);
+    const format = recordFormatter(showsKey ? { keySeparator: '\t', ...flags } : flags, context.output);
+    this.#blocks = new BlockPrinter(context.session, context.output, format);
   }
 
   async printAll({ source, skipsRecords }: OpenSource, interrupted: AbortSignal): Promise<void> {
@@ -115,15 +114,7 @@ class RecordPrinter {
     const wanted = matches.slice(0, this.#wanted);
     for await (const decoded of this.#decode === null ? [wanted] : this.#decode(wanted, signal)) {
       // Without a group, the timeout does not discard records that have been read.
-      for await (const block of this.#blocks.blocksOf(decoded, receipt, receipt === undefined ? interrupted : signal)) {
-        const options = { receipt, interrupted };
-        if (receipt === undefined) await this.#blocks.write(block, this.#format(block), options);
-        else {
-          const lines = block.map((record) => [this.#format([record])]);
-          await this.#blocks.writeAtomically(block, lines, options);
-        }
-      }
-      interrupted.throwIfAborted();
+      await this.#blocks.print(decoded, { receipt, interrupted, stopped: receipt && signal });
       if (receipt?.isRevoked() === true) return;
     }
     // With --max, the group continues right after the last printed record, wherever the fetch has ended.

@@ -3,6 +3,7 @@ import { printable } from '../../base/printable.ts';
 import { runToCompletion } from '../../base/steps.ts';
 import { withoutWhitespace } from '../../toolkit/json/json-literals.ts';
 import type { RecordEncoding } from '../../toolkit/public/records.ts';
+import type { Part } from './block-printer.ts';
 import { type Output, terminalText } from './output.ts';
 import { type FormatFlags, inFormat, type ShownRecord, shownRecordToJson } from './record-formats.ts';
 import { type Field, isToken, type Template, type Token } from './record-template.ts';
@@ -18,45 +19,36 @@ export interface OutputFlags extends FormatFlags {
 }
 
 /** A string is this program's or the user's own text. A Buffer is a record's data, which a terminal must not act on. */
-export type Part = string | Buffer;
-
-export function recordFormatter(
-  flags: OutputFlags,
-  output: Output,
-): (records: readonly ShownRecord[]) => string | Buffer {
+export function recordFormatter(flags: OutputFlags, output: Output): (record: ShownRecord) => Part[] {
   const { isJson, isTerminal } = output;
   // A tab can only be whitespace between the tokens of a JSON value, where an escape would be invalid.
   const shown = (line: string): string => (isTerminal ? printable(line.replaceAll('\t', ' ')) : line);
-  if (isJson) return (records) => records.map((record) => `${shown(shownRecordToJson(record, flags))}\n`).join('');
+  if (isJson) return (record) => [`${shown(shownRecordToJson(record, flags))}\n`];
   // A pipe gets bytes, so the fixed parts are encoded once.
   const template = (flags.format ?? templateOf(flags)).map((token) =>
     isToken(token) || isTerminal ? token : Buffer.from(token),
   );
   // With a format string, kcat and rpk print nothing for null.
   const nullText = flags.null ?? (flags.format === undefined ? 'null' : '');
-  return (records) => {
+  return (record) => {
     const parts: Part[] = [];
-    for (const record of records) {
-      for (const token of template) {
-        if (!isToken(token)) {
-          parts.push(token);
-          continue;
-        }
-        const { field } = token;
-        for (const part of partsOf(record, token)) parts.push(part ?? nullText);
-        const reason = field === 'key' ? record.keyError : field === 'value' ? record.valueError : undefined;
-        if (reason !== undefined && token.format === undefined) {
-          if (isTerminal) parts.push(`  (${field} not decoded: ${printable(reason)})`);
-          else
-            output.warn(
-              `the ${field} at partition ${record.partition}, offset ${record.offset} is not decoded. ${reason}`,
-            );
-        }
+    for (const token of template) {
+      if (!isToken(token)) {
+        parts.push(token);
+        continue;
+      }
+      const { field } = token;
+      for (const part of partsOf(record, token)) parts.push(part ?? nullText);
+      const reason = field === 'key' ? record.keyError : field === 'value' ? record.valueError : undefined;
+      if (reason !== undefined && token.format === undefined) {
+        if (isTerminal) parts.push(`  (${field} not decoded: ${printable(reason)})`);
+        else
+          output.warn(
+            `the ${field} at partition ${record.partition}, offset ${record.offset} is not decoded. ${reason}`,
+          );
       }
     }
-    return isTerminal
-      ? parts.map((part) => (typeof part === 'string' ? part : terminalText(part))).join('')
-      : joined(parts);
+    return isTerminal ? parts.map((part) => (typeof part === 'string' ? part : terminalText(part))) : parts;
   };
 }
 
@@ -113,20 +105,4 @@ function partsOf(record: ShownRecord, { field, header, format }: Token): (Part |
 function oneLine(json: string | undefined): Buffer | undefined {
   if (json === undefined) return undefined;
   return /[\t\r\n]/.test(json) ? runToCompletion(withoutWhitespace(Buffer.from(json))) : Buffer.from(json);
-}
-
-export function joined(parts: readonly Part[]): Buffer {
-  let length = 0;
-  for (const part of parts) length += typeof part === 'string' ? Buffer.byteLength(part) : part.length;
-  const bytes = Buffer.allocUnsafe(length);
-  let position = 0;
-  for (const part of parts) {
-    if (typeof part === 'string') position += bytes.write(part, position);
-    else {
-      // This is faster than Buffer's own `copy` for small parts.
-      bytes.set(part, position);
-      position += part.length;
-    }
-  }
-  return bytes;
 }

@@ -7,10 +7,9 @@ import type { Delivery } from '../../../toolkit/client/consumer/record-source.ts
 import type { BatchRecord } from '../../../toolkit/client/records/fetched-batches.ts';
 import { TestkitError } from '../../../toolkit/public/errors.ts';
 import type { SchemaType } from '../../../toolkit/public/schemas.ts';
-import { BlockPrinter } from '../../client/block-printer.ts';
+import { BlockPrinter, type Part, type RecordFormat } from '../../client/block-printer.ts';
 import { interruptibly } from '../../client/interruption.ts';
 import { ignoreClosedOutput } from '../../client/output.ts';
-import type { Part } from '../../client/record-output.ts';
 import { exceptionOf } from '../exceptions.ts';
 import { FORMATS, registrySession, typeOfClass } from '../schemas/registry.ts';
 import { SCHEMA_FORMATTER_PROPERTIES, schemaFormatter } from '../schemas/schema-formatter.ts';
@@ -22,7 +21,7 @@ import { subscriptionOptions } from './consumer-settings.ts';
 import { defaultFormatter, FORMATTER_PROPERTIES } from './formatter.ts';
 import { CONSUMER_CLIENT_ID, Subscription } from './subscription.ts';
 
-type Formatter = (record: BatchRecord) => Part[] | Promise<Part[]>;
+type Formatter = RecordFormat<BatchRecord>;
 
 const CONNECT_MS_MIN = 2000;
 const FORMATTER_CLASS =
@@ -75,12 +74,11 @@ export const kafkaConsoleConsumer = (type?: SchemaType): Tool => ({
 });
 
 class Printer {
-  readonly blocks: BlockPrinter;
+  readonly blocks: BlockPrinter<BatchRecord>;
   readonly timeoutMs: number;
   readonly #countMax: number;
   readonly #context: ToolContext;
   readonly #session: ClientSession;
-  readonly #format: Formatter;
 
   constructor(context: ToolContext, session: ClientSession, format: Formatter) {
     const timeoutMs = context.options.integer('timeout-ms', 64) ?? -1;
@@ -89,8 +87,7 @@ class Printer {
     this.#countMax = countMax === -1 ? Infinity : countMax;
     this.#context = context;
     this.#session = session;
-    this.#format = format;
-    this.blocks = new BlockPrinter(session, context.output);
+    this.blocks = new BlockPrinter(session, context.output, format);
   }
 
   async printAll(subscription: Subscription, interrupted: AbortSignal): Promise<void> {
@@ -125,19 +122,7 @@ class Printer {
 
   async #print({ records, receipt }: Delivery, interrupted: AbortSignal): Promise<void> {
     const wanted = records.slice(0, Math.max(0, this.#countMax - this.blocks.count));
-    for await (const block of this.blocks.blocksOf(wanted, receipt, interrupted)) {
-      const lines: Part[][] = [];
-      try {
-        for (const record of block) {
-          const line = this.#format(record);
-          lines.push(line instanceof Promise ? await unlessAborted(line, interrupted) : line);
-        }
-      } finally {
-        // The records before one that cannot be formatted are printed.
-        await this.blocks.writeAtomically(block, lines, { receipt, interrupted });
-      }
-    }
-    interrupted.throwIfAborted();
+    await this.blocks.print(wanted, { receipt, interrupted });
     if (wanted.length === records.length && receipt?.isRevoked() === false) receipt.consumedAll();
   }
 }
