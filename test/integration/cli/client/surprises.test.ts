@@ -114,7 +114,7 @@ test.each([false, true])('an abort spares a producer that commits during the que
   await (hasNext ? transaction : await begin()).commit();
 });
 
-test('a permanent deletion that is refused says that the subject is now hidden', async () => {
+test('a permanent deletion that is refused changes nothing', async () => {
   const schema = { type: 'record', name: 'Money', fields: [] };
   await broker.registerSchema('money', { schema });
   const order = { type: 'record', name: 'Order', fields: [{ name: 'total', type: 'Money' }] };
@@ -125,5 +125,5 @@ test('a permanent deletion that is refused says that the subject is now hidden',
   const stderrOf = async (line: string): Promise<string> => (await cli(`schemas delete ${line}`)).stderr;
   expect(await stderrOf('money --permanent')).not.toContain('soft-deleted');
   await stderrOf('order');
-  expect(await stderrOf('money --permanent')).toContain('It is now soft-deleted');
+  expect(await stderrOf('money --permanent')).toContain('Nothing was changed');
 });
