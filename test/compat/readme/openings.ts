@@ -60,7 +60,12 @@ export async function followOpening(page: string, steps: readonly Step[]): Promi
   const inherited = Object.entries(process.env).filter(
     ([name]) => !/^(OTTLA_|KAFKA_|VITEST|npm_config_local_prefix$)/.test(name),
   );
-  const env = { ...Object.fromEntries(inherited), PATH: [path, process.env['PATH']].join(delimiter) };
+  const env = {
+    ...Object.fromEntries(inherited),
+    PATH: [path, process.env['PATH']].join(delimiter),
+    // The pages leave out this warning of kafkajs, which the tutorial explains.
+    NODE_OPTIONS: '--disable-warning=TimeoutNegativeWarning',
+  };
   const reader = new Reader({ directory: path, scratchPath: path, env });
 
   const [output, command] = RESULTS[page] ?? [];
