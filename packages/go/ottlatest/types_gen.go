@@ -456,7 +456,8 @@ type GroupDetails struct {
 	Members []GroupMember `json:"members"`
 	// Partitions: Every partition that the group subscribes to or has committed an offset for.
 	Partitions []GroupPartition `json:"partitions"`
-	// Lag is the sum of the known lags.
+	// Lag is the sum of the lags. A partition in which the group's start is unknown counts in full, so that it cannot pass
+	// for 0.
 	Lag int64 `json:"lag"`
 }
 

@@ -1,10 +1,12 @@
 /** `ottla groups` */
+
 import { type Command, InvalidArgumentError, Option } from 'commander';
 import { closestName } from '../../base/closest-name.ts';
 import { quoted } from '../../base/phrases.ts';
 import { groupLags } from '../../toolkit/client/admin/group-lags.ts';
 import { holdersOf } from '../../toolkit/client/admin/holders.ts';
 import { findGroup } from '../../toolkit/client/admin/membership.ts';
+import { sumOfLags } from '../../toolkit/client/admin/uncommitted-start.ts';
 import type { GroupDetails, SeekOptions } from '../../toolkit/public/groups.ts';
 import { table } from '../banner.ts';
 import { addExamples, defaultSubcommand, type Select } from './client-command.ts';
@@ -167,9 +169,11 @@ function description(group: GroupDetails, output: Output): string[] {
   ];
 }
 
-function lagText({ partitions, lag }: GroupDetails): string {
-  if (partitions.every((each) => each.lag !== null)) return String(lag);
-  return lag === 0 ? 'unknown' : `at least ${lag}`;
+function lagText({ partitions }: GroupDetails): string {
+  const lags = partitions.map(({ lag }) => lag);
+  const sum = sumOfLags(lags);
+  if (sum === null) return 'unknown';
+  return lags.includes(null) ? `at least ${sum}` : String(sum);
 }
 
 function partitionLines(

@@ -64,7 +64,7 @@ export interface GroupDetails extends GroupSummary {
   readonly members: readonly GroupMember[];
   /** Every partition that the group subscribes to or has committed an offset for. */
   readonly partitions: readonly GroupPartition[];
-  /** The sum of the known lags. */
+  /** The sum of the lags. A partition in which the group's start is unknown counts in full, so that it cannot pass for 0. */
   readonly lag: number;
 }
 

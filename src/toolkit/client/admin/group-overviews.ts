@@ -103,8 +103,9 @@ export async function describeAll(
     }
   }
   const readTopics = await readTopicsOf({ client, coordinator }, [...memberships.values()], overviews);
-  // With overviews, the caller is a command, for which this would take a request for each group.
-  const starts = overviews === undefined ? await client.insight?.groupStarts(summaries.map(({ id }) => id)) : undefined;
+  // A command needs a request for each group's starts, so it uses the overviews. A group of bare offsets has no starts.
+  const joined = summaries.filter(({ protocolType }) => protocolType !== '').map(({ id }) => id);
+  const starts = overviews === undefined && joined.length > 0 ? await client.insight?.groupStarts(joined) : undefined;
   return summaries.map((summary) => {
     const membership = memberships.get(summary.id);
     const progress = offsets.get(summary.id);

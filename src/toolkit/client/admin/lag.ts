@@ -66,14 +66,13 @@ export async function lagOf(group: FoundGroup, { fromStarts = false } = {}): Pro
       if (error !== undefined) {
         throw partitionError(`read the offset of group ${quoted(group.id)} for ${partitionName(each)}`, error);
       }
-      const offset =
+      const start =
         usesStarts && isUncommitted(each)
           ? uncommittedStart(group, starts?.get(partitionName(each)), range)
-          : Math.max(stored ?? 0, range.startOffset);
-      if (offset === null) unknown.add(partitionName(each));
-      return offset !== null && offset < range.endOffset && lagMax !== 0
-        ? [{ ...each, offset, endOffset: range.endOffset }]
-        : [];
+          : (stored ?? 0);
+      if (start === null) unknown.add(partitionName(each));
+      const offset = Math.max(start ?? 0, range.startOffset);
+      return offset < range.endOffset && lagMax !== 0 ? [{ ...each, offset, endOffset: range.endOffset }] : [];
     }),
   );
 
@@ -87,16 +86,13 @@ export async function lagOf(group: FoundGroup, { fromStarts = false } = {}): Pro
       partition,
       committedOffset: offset,
       endOffset,
-      lag:
-        endOffset === null || unknown.has(name)
-          ? null
-          : Math.min(endOffset - (next.get(name)?.offset ?? endOffset), lagMax),
+      lag: endOffset === null ? null : Math.min(endOffset - (next.get(name)?.offset ?? endOffset), lagMax),
       memberId: holders({ topic, partition })[0] ?? null,
     };
   });
 
   return {
-    partitions,
+    partitions: partitions.map((each) => (unknown.has(partitionName(each)) ? { ...each, lag: null } : each)),
     lag: partitions.reduce((sum, { lag }) => sum + (lag ?? 0), 0),
     next,
     ranges,

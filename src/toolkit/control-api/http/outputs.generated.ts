@@ -941,7 +941,11 @@ export const TYPES = {
         items: { $ref: '#/components/schemas/GroupPartition' },
         description: 'Every partition that the group subscribes to or has committed an offset for.',
       },
-      lag: { type: 'integer', description: 'The sum of the known lags.' },
+      lag: {
+        type: 'integer',
+        description:
+          "The sum of the lags. A partition in which the group's start is unknown counts in full, so that it cannot pass for 0.",
+      },
     },
     required: ['id', 'type', 'protocolType', 'state', 'members', 'partitions', 'lag'],
   },

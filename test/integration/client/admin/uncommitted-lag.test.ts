@@ -59,6 +59,7 @@ it('is unknown while a member has not fetched, and counts from the start for a g
   consumer.on(consumer.events.GROUP_JOIN, () => consumer.pause([{ topic: 'orders' }]));
   await consumer.run({ eachMessage: async () => undefined });
   expect(await lags()).toEqual([0, null, null]);
+  expect((await kafka.group('billing')).lag).toBe(200);
   const cli = clientCli('--bootstrap', kafka.bootstrapServers);
   expect(await outputOf(cli('groups describe billing', { isTerminal: true }))).toMatch(/^lag +unknown$/m);
   expect(await outputOf(cli('groups'))).toMatch(/^billing\s.*\s-$/m);

@@ -592,7 +592,9 @@ class GroupDetails:
     partitions: list[GroupPartition]
     """Every partition that the group subscribes to or has committed an offset for."""
     lag: int
-    """The sum of the known lags."""
+    """The sum of the lags. A partition in which the group's start is unknown counts in full, so that it cannot pass for
+    0.
+    """
 
 
 @dataclasses.dataclass(frozen=True)

@@ -11,7 +11,8 @@ import java.util.List;
  * has offsets.
  * @param state Kafka's name of the state, such as {@code Stable} or {@code Empty}.
  * @param partitions Every partition that the group subscribes to or has committed an offset for.
- * @param lag The sum of the known lags.
+ * @param lag The sum of the lags. A partition in which the group's start is unknown counts in full, so that it cannot
+ * pass for 0.
  */
 public record GroupDetails(
     String id,
