@@ -58,7 +58,7 @@ test('a share group appears in metrics and events, and the control API expires i
   const events = JSON.stringify(await broker.events());
   expect(events).toContain('joined group g with the share protocol');
   expect(events).toContain('group g is rebalancing because member m joined');
-  expect(events).toContain('group.share.session.timeout.ms');
+  expect(events).toContain('an administrator removed member m from group g');
 });
 
 test('share.version 0 disables every API of share groups, and the error says how to enable them', async () => {

@@ -112,7 +112,8 @@ describe.each(['classic', 'consumer', 'share'] as const)('a wait for the lag of 
     await kafka.produce('refunds', [{ value: 'unread' }]);
     await expectBehind(kafka, 'No member subscribes to "refunds", so its consumer has left');
     const listed = await clientCli('--bootstrap', kafka.bootstrapServers)('groups --json');
-    expect(listed.stdout).toMatch(/"lag": ?1/);
+    // Nobody was seen to start in that topic, so a list must not claim that the group has caught up.
+    expect(listed.stdout).toContain(`"lag":${type === 'share' ? 1 : null}`);
     await staying.leave();
     await expectBehind(kafka, '1 on refunds-0');
 

@@ -281,8 +281,9 @@ export function adminScenarios(start: () => Promise<number>): void {
         ],
         partitions: [
           { partition: 0, committedOffset: 0, lag: 0, memberId },
-          { partition: 1, committedOffset: null, lag: 2, memberId },
+          { partition: 1, committedOffset: null, lag: null, memberId },
         ],
+        lag: 2,
       });
       await expect(kafka.waitFor({ group: 'workers', members: 2, timeoutMs: 20 })).rejects.toThrow(
         'Timed out after 20 ms waiting for group "workers" to be stable with 2 members. The group is Stable with 1 member',

@@ -178,7 +178,7 @@ describe('a streams group', () => {
       members: [{ memberId: 'm', assignment, tasks }],
       lag: 3,
     });
-    expect(await overviewsOf(kafka)).toEqual([{ ...summary, memberCount: 1, topics, lag: 3 }]);
+    expect(await overviewsOf(kafka)).toEqual([{ ...summary, memberCount: 1, topics, lag: null }]);
     expect(await cli(kafka, 'groups describe g')).toMatch(/ACTIVE +STANDBY.*\nm .*small:0 +0_0,0_1,1_0/);
     await expect(kafka.waitFor({ group: 'g', lag: 0, ...once })).rejects.toThrow(/3 on small-0.*commit.interval.ms/);
     await commit('small', 3);
@@ -187,7 +187,7 @@ describe('a streams group', () => {
     await expect(kafka.seek('g', { to: 'earliest' })).rejects.toMatchObject({ kafkaError: 'NON_EMPTY_GROUP' });
     await kafka.expireMember('g', 'm');
     await kafka.waitFor({ group: 'g', members: 0 });
-    expect(await kafka.seek('g', { to: { offset: 1 } })).toMatchObject([
+    expect(await kafka.seek('g', { topic: 'small', to: { offset: 1 } })).toMatchObject([
       { topic: 'small', committedOffset: 1, lag: 2 },
     ]);
     expect(await kafka.seek('g', { to: { shift: 1 } })).toMatchObject([{ committedOffset: 2, lag: 1 }]);

@@ -1,7 +1,10 @@
 import { expect, onTestFinished, test } from 'vitest';
+import { runToCompletion } from '../../../../src/base/steps.ts';
 import { Broker } from '../../../../src/index.ts';
 import { startBroker } from '../../../../src/local/embedded-start.ts';
 import { runOperation } from '../../../../src/toolkit/control-api/operations.ts';
+import { expandRules } from '../../../../src/toolkit/control-api/security/acl-rules.ts';
+import { addAcls } from '../../../../src/toolkit/control-api/security/acls.ts';
 import { checkWithListedAcls } from '../../../../src/toolkit/control-api/security/check-acl.ts';
 import { inSession } from '../../../../src/toolkit/control-api/session.ts';
 import { clientCli } from '../../../support/clients/client-cli.ts';
@@ -47,7 +50,9 @@ test.each([false, true])(
     await inSession({ cluster: node.testkit.cluster, caller: 'owner' }, async (session) => {
       const agrees = async (rules, queries) => {
         await runOperation(session, 'removeAcls', { acls: await runOperation(session, 'listAcls', {}) });
-        const acls = await runOperation(session, 'addAcls', { acls: rules });
+        // The operation refuses a prefix of *, which Kafka's protocol accepts.
+        const acls = runToCompletion(expandRules(rules, { purpose: 'add', placeOf: String }));
+        await addAcls(session, acls);
         for (const each of queries) {
           const permissions = node.testkit.permissionsOf({
             principal: each.principal,
