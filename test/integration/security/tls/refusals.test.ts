@@ -188,18 +188,16 @@ describe('a broker', () => {
     await expect(start([small, root])).rejects.toThrow(/"CN=localhost" .* a 768-bit RSA key.*weak\.certificates=true/);
   });
 
-  test.skipIf(loadsSha1Certificates())(
-    'names the SHA-1 certificate of its key store, and the setting (needs an OpenSSL that refuses it)',
-    async () => {
-      await expect(start([sha1, root])).rejects.toThrow(
-        `"CN=localhost" cannot be used: the certificate is signed with SHA-1, which is too weak; reissue it, or set ${SETTING}=true`,
-      );
-      const middle = certify('middle', { issuer: root, isCa: true, digest: 'sha1' });
-      await expect(start([certify('localhost', { issuer: middle }), middle])).rejects.toThrow(
-        'its CA certificate "CN=middle" is signed with SHA-1',
-      );
-    },
-  );
+  test('starts with a SHA-1 certificate if OpenSSL loads it, and otherwise names it and the setting', async () => {
+    if (loadsSha1Certificates()) return expect((await start([sha1, root])).port).toBeGreaterThan(0);
+    await expect(start([sha1, root])).rejects.toThrow(
+      `"CN=localhost" cannot be used: the certificate is signed with SHA-1, which is too weak; reissue it, or set ${SETTING}=true`,
+    );
+    const middle = certify('middle', { issuer: root, isCa: true, digest: 'sha1' });
+    await expect(start([certify('localhost', { issuer: middle }), middle])).rejects.toThrow(
+      'its CA certificate "CN=middle" is signed with SHA-1',
+    );
+  });
 
   test.each([
     [{}, 'TLSv1.3'],
