@@ -98,7 +98,7 @@ test("names the flag that restores the file's listeners, and blames none of thei
   expect(restored).toMatchObject({ exitCode: 0, stderr: expect.not.stringContaining('--override') });
 });
 
-test('the line about shortcuts ends the report, also after a problem of another test', async () => {
+test('the report has the line about shortcuts, also after a problem of another test', async () => {
   const script = `const { Kafka } = require(${JSON.stringify(join(repositoryPath, 'node_modules/kafkajs'))});
     const kafka = new Kafka({ brokers: process.env.KAFKA_BROKERS.split(','), logLevel: 0 });
     (async () => {
@@ -109,5 +109,5 @@ test('the line about shortcuts ends the report, also after a problem of another 
       process.exit(1);
     })();`;
   const { stderr } = await project()('--topic', 'keyed:1:1:cleanup.policy=compact', '--', node, '-e', script);
-  expect(stderr).toMatch(/record-rejected.*Topic "missing" was auto-created[^\n]*OTTLA_SHORTCUTS=minimal\.\n/s);
+  expect(stderr).toMatch(/Problem: .*no key.*Topic "missing" was auto-created[^\n]*OTTLA_SHORTCUTS=minimal\.\n/s);
 });
