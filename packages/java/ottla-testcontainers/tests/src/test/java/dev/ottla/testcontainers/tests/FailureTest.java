@@ -37,7 +37,8 @@ class FailureTest {
         .execute(LauncherDiscoveryRequestBuilder.request().selectors(selectClass(Failing.class)).build(), listener);
     Throwable failure = listener.getSummary().getFailures().get(0).getException();
     assertThat(failure).hasMessage("on purpose");
-    assertThat(failure.getSuppressed()).hasSize(1);
-    assertThat(failure.getSuppressed()[0]).hasMessageContainingAll("Ottla's report:", "Group \"crm\"");
+    assertThat(failure.getSuppressed()).hasSize(2);
+    assertThat(failure.getSuppressed()[0]).hasMessageContainingAll("Ottla's report:", "no topic to show");
+    assertThat(failure.getSuppressed()[1]).hasMessageContainingAll("Ottla's report:", "orders +0", "Group \"crm\"");
   }
 }
