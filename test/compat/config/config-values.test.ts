@@ -144,9 +144,9 @@ const meant: readonly {
     documented: 'a `broker.id`, `log.retention.hours` or `log.retention.minutes` that is too low',
   },
   {
-    setting: /^listener\.security\.protocol\.map=/,
-    apache: /begin 0, end -1/,
-    ottla: /not of the form NAME:PROTOCOL/,
+    setting: /^(listener\.security\.protocol\.map|max\.connections\.per\.ip\.overrides)=/,
+    apache: /Range \[0, -1\)/,
+    ottla: /not of the form (NAME:PROTOCOL|host:count)/,
     documented: 'an entry without a colon in `listener.security.protocol.map`',
   },
   {
