@@ -6,6 +6,7 @@ import { type CompressionType, RECORD_BATCH_OVERHEAD } from '../../../wire/recor
 import { buildBatch, type RecordInput } from '../../../wire/records/records.ts';
 import { TestkitError } from '../../public/errors.ts';
 import type { Partitioner } from '../../public/schemas.ts';
+import { lacksSchemaId } from '../schemas/unused-subjects.ts';
 import { compressedBatch } from './compressed-batch.ts';
 import type { EncodedRecord } from './encoded-record.ts';
 import { partitionOf } from './partitioner.ts';
@@ -112,6 +113,11 @@ export function* checkRecords(
     if (Math.abs(aheadMs) > topic.marginsMs[side]) {
       const problem = `Its timestamp is further from now than message.timestamp.${side}.max.ms of topic ${quoted(topic.name)} allows.`;
       throw refusal(nameOf(index), `${problem} Raise that setting, or use the current time.`, 'INVALID_TIMESTAMP');
+    }
+    const plain = topic.validated.find((field) => lacksSchemaId(field, record[field], record.headers));
+    if (plain !== undefined) {
+      const problem = `Its ${plain} has no schema id, which confluent.${plain}.schema.validation of topic ${quoted(topic.name)} requires.`;
+      throw refusal(nameOf(index), `${problem} Leave such records out, or turn that setting off.`, 'INVALID_RECORD');
     }
     if ((index + 1) % CHEAP_ITEMS_PER_STEP === 0 || record.headers.length > CHEAP_ITEMS_PER_STEP) yield;
   }

@@ -10,6 +10,7 @@ import { createTopic } from '../admin/topics.ts';
 import type { ClientSession } from '../client-session.ts';
 import type { TopicMetadata } from '../cluster-client.ts';
 import { assertSuccess } from '../request-errors.ts';
+import type { RecordField } from '../schemas/schema-ids.ts';
 import { assertTopicName } from '../topic-names.ts';
 
 export interface TargetTopic {
@@ -23,6 +24,8 @@ export interface TargetTopic {
 export interface TargetPreview extends TargetTopic {
   /** How far a record's timestamp may be from the current time. */
   readonly marginsMs: { readonly before: number; readonly after: number };
+  /** The fields that the broker refuses without a schema id. */
+  readonly validated: readonly RecordField[];
 }
 
 type SettingOf = (key: keyof typeof BROKER_DEFAULTS) => string | null | undefined;
@@ -35,6 +38,7 @@ const BROKER_DEFAULTS = {
   'message.timestamp.before.max.ms': 'log.message.timestamp.before.max.ms',
   'message.timestamp.after.max.ms': 'log.message.timestamp.after.max.ms',
 } as const;
+const VALIDATIONS = { key: 'confluent.key.schema.validation', value: 'confluent.value.schema.validation' } as const;
 const MISSING_ERRORS = ['UNKNOWN_TOPIC_OR_PARTITION', 'LEADER_NOT_AVAILABLE'];
 const RESOURCE_TYPES = { topic: 2, broker: 4 } as const;
 const AUTO_CREATE = 'auto.create.topics.enable';
@@ -67,9 +71,10 @@ export async function previewTarget(session: ClientSession, name: string): Promi
   if (!isMissing) assertSuccess(`write to topic ${quoted(name)}`, metadata);
   else if (await isAutoCreationOff(session, nodeId)) throw await notCreated(session, name, `${AUTO_CREATE} is false`);
 
+  const topicKeys = [...Object.keys(BROKER_DEFAULTS), ...Object.values(VALIDATIONS)];
   const [settings] = isMissing
     ? (await settingsOf(session, 'broker', [String(nodeId)], Object.values(BROKER_DEFAULTS))).values()
-    : (await settingsOf(session, 'topic', [name], Object.keys(BROKER_DEFAULTS))).values();
+    : (await settingsOf(session, 'topic', [name], topicKeys)).values();
   const settingOf: SettingOf = (key) => settings?.get(isMissing ? BROKER_DEFAULTS[key] : key);
   const isCreateTime = settingOf('message.timestamp.type') === 'CreateTime';
   const marginMs = (side: 'before' | 'after'): number =>
@@ -77,6 +82,7 @@ export async function previewTarget(session: ClientSession, name: string): Promi
   return {
     ...targetOf(name, metadata, settingOf),
     marginsMs: { before: marginMs('before'), after: marginMs('after') },
+    validated: (['key', 'value'] as const).filter((field) => settings?.get(VALIDATIONS[field]) === 'true'),
   };
 }
 

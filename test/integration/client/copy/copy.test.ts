@@ -107,6 +107,7 @@ it.each([
   ['keyless', { 'cleanup.policy': 'compact' }, /needs a key/],
   ['small', { 'max.message.bytes': 70 }, /max.message.bytes/],
   ['recent', { 'message.timestamp.before.max.ms': 1000 }, /timestamp/i],
+  ['validated', { 'confluent.value.schema.validation': true }, /no schema id/],
 ])('foresees in a dry run that the target refuses a record: %s', async (to, configs, message) => {
   await kafka.createTopic(to, { configs });
   await kafka.produce(`for-${to}`, [{ value: 'a value of some length', timestamp: START }]);
@@ -136,6 +137,14 @@ it.each([
     expect((await broker.topic('existing')).configs).toEqual({});
   },
 );
+
+it('lets a dry run pass what schema validation accepts', async () => {
+  const { id } = await kafka.registerSchema('checked-value', { type: 'AVRO', schema: '"int"' });
+  await kafka.createTopic('checked', { configs: { 'confluent.value.schema.validation': true } });
+  await kafka.produce('for-checked', [{ key: 'plain', value: Buffer.from([0, 0, 0, 0, id, 2]) }, { value: null }]);
+  for (const dryRun of [true, false])
+    expect(await kafka.copyRecords('for-checked', { to: 'checked', dryRun })).toMatchObject({ copied: 2 });
+});
 
 it('foresees in a dry run what happens to a target that does not exist', async () => {
   const copy = (broker, to) => broker.copyRecords('source', { to, dryRun: true });
