@@ -61,7 +61,7 @@ export function addClientCommand(
   const typed = (): TypedCommand => ({
     words,
     args: subcommand?.args ?? [],
-    flags: { ...command.opts<ConnectionFlags>(), dryRun: subcommand?.opts()['dryRun'] === true },
+    flags: { ...command.opts<ConnectionFlags>(), dryRun: (subcommand ?? command).opts()['dryRun'] === true },
   });
   const select: Select = (run) =>
     onParsed(

@@ -56,14 +56,14 @@ export interface Connection extends Pick<Context, 'bootstrap' | 'properties' | '
 }
 
 /** With one of these, a command only reads, and so must not use up a fault of the application. */
-const LOOKUP_OPTIONS = ['list', 'describe', 'dry-run'];
+const LOOKUP_OPTIONS = ['list', 'describe', 'dry-run', 'generate'];
 const DEFAULT_API_TIMEOUT_MS = 60_000;
 const ZOOKEEPER_WAIT_MS = 10_000;
 
 /** The connection closes when `ended` aborts. A refused login aborts it, because retries cannot fix that. */
 export async function connect(
   { options, output, ended }: { options: ToolOptions; output: Output; ended: AbortController },
-  { overrides = new Map(), clientId, javaClient = 'admin', waitMs, zooKeeper }: ConnectOptions = {},
+  { overrides = new Map(), clientId = 'adminclient-1', javaClient = 'admin', waitMs, zooKeeper }: ConnectOptions = {},
 ): Promise<Connection> {
   options.refuseWith('bootstrap-controller', ['bootstrap-server']);
   const usesControllers = options.has('bootstrap-controller');
@@ -93,12 +93,13 @@ export async function connect(
   );
   if (properties.tls?.trustsAnyCertificate === true) output.warn("The broker's certificate is not verified.");
 
-  const isLookup = LOOKUP_OPTIONS.some((name) => options.has(name));
+  const isDryRunByDefault = options.has('reset-offsets') && !options.has('execute');
+  const isLookup = isDryRunByDefault || LOOKUP_OPTIONS.some((name) => options.has(name));
   const reported = new Set<string>();
   const brokers = new SocketBrokers({
     bootstrap,
     properties,
-    clientId: settings.get('client.id') || (clientId ?? (isLookup ? LOOKUP_CLIENT_ID : 'adminclient-1')),
+    clientId: settings.get('client.id') || (isLookup ? LOOKUP_CLIENT_ID : clientId),
     onFatal(error) {
       // Other TLS failures may pass, because a port mapping resets connections until the broker listens.
       const isUntrusted = /certificate/i.test(String(error.cause));

@@ -61,6 +61,7 @@ describe("Ottla's commands", { timeout: 60_000 }, () => {
       'groups',
       'groups describe billing',
       'groups seek billing --topic orders --to latest --dry-run',
+      'copy orders refunds --dry-run',
       'topics',
       'topics describe orders',
       'configs --topic orders',
@@ -76,6 +77,8 @@ describe("Ottla's commands", { timeout: 60_000 }, () => {
     for (const line of [
       'kafka-topics --list',
       'kafka-consumer-groups --describe --group billing',
+      'kafka-consumer-groups --reset-offsets --group billing --topic orders --to-latest',
+      'kafka-reassign-partitions --list',
       'kafka-get-offsets',
       'kafka-broker-api-versions',
     ]) {
