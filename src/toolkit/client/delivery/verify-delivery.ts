@@ -17,10 +17,21 @@ import { openScan } from './topic-scan.ts';
 /** This is below the 5 seconds that Jest and Vitest allow a test. */
 const TRANSACTION_WAIT_MS = 2000;
 
-export async function verifyDelivery(
+type Explain = (paths: readonly RecordPath[]) => Promise<DeliveryHistory>;
+
+export function verifyDelivery(
   session: ClientSession,
   check: DeliveryCheck,
-  explain?: (paths: readonly RecordPath[]) => Promise<DeliveryHistory>,
+  explain?: Explain,
+): Promise<DeliveryReport> {
+  // Under at-least-once, a hidden output cannot turn a pass into a violation.
+  return verify(session, check, { explain, awaitsOutputs: check.guarantee === 'exactly-once' });
+}
+
+async function verify(
+  session: ClientSession,
+  check: DeliveryCheck,
+  { explain, awaitsOutputs }: { explain: Explain | undefined; awaitsOutputs: boolean },
 ): Promise<DeliveryReport> {
   const { ids, guarantee = 'at-least-once', ordered = ids === undefined } = check;
   const { from, to } = checkedTopics(session, check);
@@ -29,9 +40,7 @@ export async function verifyDelivery(
   // The inputs' ends are fixed first, so that a record which arrives during the check does not count as lost.
   const waitUntilMs = session.clock.monotonicMs() + TRANSACTION_WAIT_MS;
   const inputs = await Promise.all(from.map((topic) => openScan(session, topic, waitUntilMs)));
-  // Under at-least-once, a hidden output cannot turn a pass into a violation.
-  const needsAllOutputs = guarantee === 'exactly-once';
-  const outputs = await Promise.all(to.map((topic) => openScan(session, topic, needsAllOutputs ? waitUntilMs : 0)));
+  const outputs = await Promise.all(to.map((topic) => openScan(session, topic, awaitsOutputs ? waitUntilMs : 0)));
   for (const { reader } of inputs) await comparison.readInputs(reader);
   for (const { reader } of outputs) await comparison.readOutputs(reader);
   await comparison.readIds(ids ?? []);
@@ -39,12 +48,14 @@ export async function verifyDelivery(
   if (counts.inputs === 0) throw invalid([nothingToCheck(from, counts.excluded), ...notes].join(' '));
 
   const findings = await comparison.findings();
+  const mayOnlyLookLost = findings.lost.count > 0 && outputs.some(({ isBlocked }) => isBlocked);
+  if (mayOnlyLookLost && !awaitsOutputs) return verify(session, check, { explain, awaitsOutputs: true });
   const isForbidden = { lost: true, repeated: guarantee === 'exactly-once', reordered: ordered };
   const kinds = (['lost', 'repeated', 'reordered'] as const).filter(
     (kind) => isForbidden[kind] && findings[kind].count > 0,
   );
   if (kinds.length === 0) {
-    if ([...inputs, ...(needsAllOutputs ? outputs : [])].some(({ isBlocked }) => isBlocked)) {
+    if ([...inputs, ...(isForbidden.repeated ? outputs : [])].some(({ isBlocked }) => isBlocked)) {
       const problem = `Could not verify ${guarantee} delivery, because hidden records could violate it.`;
       const remedy =
         'If its producer has died, restart that producer, or end it with abortTransaction or "ottla transactions abort".';

@@ -100,6 +100,18 @@ describe('verifyDelivery behind an open transaction', () => {
     });
   });
 
+  test('waits for a transaction that makes an input look lost', async () => {
+    const [from, to] = [await topicWith(1), await topicWith()];
+    const transaction = await openTransaction(to);
+    await kafka.produce(to, [{ key: 'k0', value: 1, partition: 0 }]);
+    await expect(kafka.verifyDelivery({ from, to })).rejects.toThrow(/1 lost.*An open transaction hides/s);
+
+    const checking = kafka.verifyDelivery({ from, to }).catch((error) => error.code);
+    await new Promise((resolve) => setTimeout(resolve, 200));
+    await transaction.abort();
+    expect(await checking).toMatchObject({ inputs: 1, notes: [] });
+  });
+
   test('rejects for a hidden output only under exactly-once, and waits for a transaction that ends', async () => {
     const [from, to] = [await topicWith(1), await topicWith(1)];
     const transaction = await openTransaction(to);
