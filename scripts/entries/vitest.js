@@ -6,12 +6,16 @@ import bundle from './load.cjs';
 const OLD_MODULE = 'vitest/suite';
 const { getCurrentSuite } = vitest.TestRunner ?? (await import(/* @vite-ignore */ OLD_MODULE));
 
-const pooled = vitest.test.extend({ ottlaPool: bundle.vitestFixtures().ottlaPool });
+const withPool = () => vitest.test.extend({ ottlaPool: bundle.vitestFixtures().ottlaPool });
+// Vitest 4.1 refuses a worker's fixture inside `describe`. Earlier releases need a new base each time, because their
+// `extend` also changes the base, and so would mix the fixtures of all options.
+const pooled = vitest.TestRunner && withPool();
 
 /** @param {import('../src/local/fixtures/fixture-options.js').FixtureOptions} [options] */
 export function kafkaTest(options) {
   const { kafka, sharedKafka, ottlaReset, notingDemand } = bundle.vitestFixtures(options);
-  const extend = (fixtures) => notingDemand(pooled.extend({ ...fixtures, ottlaReset }), getCurrentSuite);
+  const extend = (fixtures) =>
+    notingDemand((pooled ?? withPool()).extend({ ...fixtures, ottlaReset }), getCurrentSuite);
   try {
     return extend({ sharedKafka, kafka });
   } catch (cause) {

@@ -33,8 +33,10 @@ beforeAll(async () => {
     }
     await runIn(runner, INSTALL);
   }
-  cpSync(pathOf('vitest'), pathOf('vitest-4'), { recursive: true, verbatimSymlinks: true });
-  await runIn('vitest-4', `${INSTALL} vitest@4`);
+  for (const major of [3, 4]) {
+    cpSync(pathOf('vitest'), pathOf(`vitest-${major}`), { recursive: true, verbatimSymlinks: true });
+    await runIn(`vitest-${major}`, `${INSTALL} vitest@${major}`);
+  }
 }, TIMEOUT_MS);
 afterAll(() => folder.remove());
 
@@ -51,6 +53,10 @@ describe('the fixtures in the packed package', { timeout: TIMEOUT_MS }, () => {
     expect(await runIn('jest', 'npm test -- signed-token.spec --testTimeout=60000')).toMatch(
       /Tests: +1 passed, 1 total/,
     );
+  });
+
+  test('the application and the test share a broker on Vitest 3', async () => {
+    expect(await runIn('vitest-3', 'npm test -- shared.spec --testTimeout=60000')).toMatch(/Tests +1 passed \(1\)/);
   });
 
   const vitest = 'node_modules/vitest/vitest.mjs run vitest.spec --reporter=default --reporter=json';
