@@ -2,7 +2,7 @@
 
 import type { Broker } from 'ottla';
 import { kafkaTest } from 'ottla/vitest';
-import { beforeEach, describe, expect } from 'vitest';
+import { afterEach, beforeEach, describe, expect } from 'vitest';
 
 const test = kafkaTest({ topics: ['orders'] });
 let application: Broker;
@@ -44,6 +44,19 @@ describe('a later hook that names kafka', () => {
 
   test('does not undo the earlier one', async () => {
     expect(await orders()).toEqual(['arranged', 'later']);
+  });
+});
+
+describe('a plain afterEach that alone names kafka', () => {
+  afterEach<{ kafka: Broker }>(async ({ kafka }) => {
+    await expect(kafka.verifyFaults()).rejects.toThrow('never hit');
+    expect(await orders()).toContain('written');
+    await kafka.reset();
+  });
+
+  test('sees what the test has done', async ({ sharedKafka }) => {
+    await sharedKafka.fault({ topic: 'ordres', disconnect: true });
+    await sharedKafka.produce('orders', [{ value: 'written' }]);
   });
 });
 
