@@ -2,6 +2,7 @@ package dev.ottla.junit;
 
 import dev.ottla.Ottla;
 import java.util.Optional;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.extension.AfterAllCallback;
 import org.junit.jupiter.api.extension.AfterEachCallback;
 import org.junit.jupiter.api.extension.BeforeAllCallback;
@@ -17,6 +18,8 @@ import org.opentest4j.TestAbortedException;
 final class OttlaExtension
     implements BeforeAllCallback, AfterAllCallback, BeforeEachCallback, AfterEachCallback, ParameterResolver {
   private static final ExtensionContext.Namespace NAMESPACE = ExtensionContext.Namespace.create(OttlaExtension.class);
+  /** The key of the broker that the closest {@code @BeforeAll} method got. */
+  private static final String SET_UP_BROKER = "set-up";
 
   @Override
   public void beforeAll(ExtensionContext context) {
@@ -31,7 +34,9 @@ final class OttlaExtension
   @Override
   public void beforeEach(ExtensionContext context) {
     begin(context);
-    SpringCheck.check(context, context.getStore(NAMESPACE).get(context.getUniqueId(), BrokerUse.class).broker());
+    Ottla broker = context.getStore(NAMESPACE).get(context.getUniqueId(), BrokerUse.class).broker();
+    SpringCheck.check(context, broker);
+    refuseSecondBroker(context.getStore(NAMESPACE).get(SET_UP_BROKER, Ottla.class), broker);
   }
 
   @Override
@@ -46,7 +51,19 @@ final class OttlaExtension
 
   @Override
   public Object resolveParameter(ParameterContext parameter, ExtensionContext context) {
-    return BrokerLease.brokerOf(context, optionsOf(context));
+    Ottla broker = BrokerLease.brokerOf(context, optionsOf(context));
+    if (AnnotationSupport.isAnnotated(parameter.getDeclaringExecutable(), BeforeAll.class)) {
+      context.getStore(NAMESPACE).put(SET_UP_BROKER, broker);
+    }
+    return broker;
+  }
+
+  /** Fails a test that would inspect a broker to which the application of its class never writes. */
+  private static void refuseSecondBroker(Ottla setUp, Ottla own) {
+    if (setUp != null && setUp != own && setUp.isRunning() && !setUp.clients().isEmpty()) {
+      throw new ExtensionConfigurationException("This test's @OttlaTest gives it a second broker, but clients are connected"
+          + " to the one that @BeforeAll got. Remove the inner annotation, or move the test to a class of its own.");
+    }
   }
 
   private static void begin(ExtensionContext context) {

@@ -17,6 +17,8 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.RepeatedTest;
@@ -136,6 +138,39 @@ class ExtensionTest {
   @Test
   void appliesTheClosestAnnotation() {
     assertPasses(4, Configured.class);
+  }
+
+  @OttlaTest(topics = "payments")
+  static class WithApplication {
+    private static KafkaProducer<String, String> application;
+
+    @BeforeAll
+    static void start(Ottla kafka) {
+      application = new KafkaProducer<>(kafka.producerProperties());
+      application.partitionsFor("payments");
+    }
+
+    @AfterAll
+    static void stop() {
+      application.close();
+    }
+
+    @Test
+    @OttlaTest(topics = "payments")
+    void hasTheSameOptions() {}
+
+    @Test
+    @OttlaTest(topics = "orders")
+    void seesNoOrder(Ottla kafka) {
+      assertEquals(List.of(), values(kafka, "orders"));
+    }
+  }
+
+  @Test
+  void refusesABrokerThatTheApplicationDoesNotUse() {
+    TestExecutionSummary summary = run(WithApplication.class);
+    assertEquals(1, summary.getTestsSucceededCount());
+    assertTrue(summary.getFailures().get(0).getException().getMessage().contains("a second broker"));
   }
 
   @OttlaTest(reset = false)
