@@ -210,6 +210,7 @@ export class GroupNotes {
         },
         CLAIMS_MAX,
       );
+    this.#forgetOutdated(claim);
     const fate = context.connection.fate!;
     if (!claim.fates.includes(fate)) {
       claim.fates = [...claim.fates.filter(({ closedBy }) => closedBy === null), fate].slice(
@@ -258,6 +259,15 @@ export class GroupNotes {
     const key = `${start.topicId} ${start.partition} ${start.groupId}`;
     if (isAtLatest) addBounded(this.shareStarts, key, start, CLAIMS_MAX);
     else if (start.offset < (this.shareStarts.get(key)?.offset ?? 0)) this.shareStarts.delete(key);
+  }
+
+  /** After a seek or a deletion of the group, a commit is progress even if it repeats the client's last one. */
+  #forgetOutdated(claim: Claim): void {
+    const { group, topicId, partition, lastMs, committedMs } = claim;
+    if (lastMs <= (this.deletions.get(group) ?? -1))
+      Object.assign(claim, WITHOUT_RESULTS, { committedOffset: -1, committedMs: 0, progressMs: 0 });
+    else if (committedMs < (this.outsideCommits.get(`${topicId} ${partition} ${group}`)?.timeMs ?? 0))
+      Object.assign(claim, { committedOffset: -1, firstCommittedOffset: undefined });
   }
 
   /** A shortened group ID could not be authorized. */

@@ -91,9 +91,9 @@ export async function caseOf(inquiry: Inquiry, id: string, events: readonly Kafk
         holder: group?.type === 'share' ? undefined : holder,
         members,
       });
-      // After a seek, the earlier fetches say nothing about where the group has stopped.
+      // After a seek or a deletion, the earlier fetches say nothing about where the group has stopped.
       const seekMs = seekTime(evidence, id, name);
-      const reads = attribution.reads.filter(({ lastMs }) => lastMs >= seekMs);
+      const reads = attribution.reads.filter(({ lastMs }) => lastMs >= seekMs && !evidence.isDeleted(id, lastMs));
       return {
         ...each,
         ...attribution,

@@ -164,6 +164,7 @@ export function* progress(subject: GroupCase, earlier: readonly Finding[]): Iter
     yield !hasHiddenTopics && group?.protocolType === 'consumer' ? 'no-topics' : 'plain';
   else if (hasLag) yield 'plain';
   else if (abortedTopics.length > 0) yield 'only-markers';
+  else if (hasHiddenTopics && partitions.every(({ endOffset }) => endOffset === 0)) yield 'caught-up';
   else if (partitions.every(({ committedOffset }) => committedOffset === null))
     yield partitions.some(({ skipsTransaction }) => skipsTransaction) ? 'only-markers' : 'no-records';
   else yield owesOffsetsToEarlierRun(subject) ? 'inherited' : 'caught-up';
@@ -172,7 +173,10 @@ export function* progress(subject: GroupCase, earlier: readonly Finding[]): Iter
 function owesOffsetsToEarlierRun(subject: GroupCase): boolean {
   const { group, members, notes, lastRun, partitions, progressMs, markMs = Infinity } = subject;
   const run = members.length > 0 ? members.flatMap(({ memberId }) => noteOf(subject, memberId) ?? []) : lastRun;
-  const starts = run.length > 0 ? run : partitions.flatMap(({ lastRead }) => lastRead ?? []);
+  // A consumer keeps its member ID when its coordinator moves, and its connection when it rejoins.
+  const ids = new Set(run.flatMap(({ memberId, connectionId }) => [memberId, connectionId]));
+  const ofRun = notes.filter(({ memberId, connectionId }) => ids.has(memberId) || ids.has(connectionId));
+  const starts = ofRun.length > 0 ? ofRun : partitions.flatMap(({ lastRead }) => lastRead ?? []);
   const startMs = starts.reduce((earliest, { firstMs }) => Math.min(earliest, firstMs), markMs);
   // The acknowledgements of a share group are not noted, so only an earlier member shows an earlier run.
   if (group?.type === 'share') return notes.length === 0 || notes.some(({ lastMs }) => lastMs < startMs);

@@ -183,6 +183,36 @@ test('a group that has caught up gets advice only if an earlier run did the read
   expect(await findings()).toMatchObject([{ cause: 'caught-up', command: expect.any(Array) }]);
 });
 
+test.each([
+  ['moved back', (kafka) => kafka.seek('workers', { topic: 'jobs', partition: 0, to: 'earliest' })],
+  ['deleted', (kafka) => kafka.deleteGroup('workers')],
+])('a group that has read its records again after it was %s gets no advice', async (_, change) => {
+  const { kafka, commit, close, join, findings, pass } = await halfway();
+  await commit(5);
+  await close();
+  pass(10);
+  await change(kafka);
+  pass(10);
+  const next = await join();
+  await next.fetch([0, 0]);
+  await next.commit(5);
+  expect(await findings()).toMatchObject([{ cause: 'caught-up', remedy: '' }]);
+});
+
+test('a new group with the ID of a deleted one has none of its commits and fetches', async () => {
+  const { kafka, close, join, findings, pass } = await halfway();
+  await close();
+  pass(10);
+  await kafka.deleteGroup('workers');
+  pass(10);
+  const { client, fetch } = await join();
+  expect(JSON.stringify(await findings())).not.toContain('last committed');
+  const partitions = [{ partitionIndex: 0, timestamp: -1 }];
+  await client.send('ListOffsets', 2, { replicaId: -1, topics: [{ name: 'jobs', partitions }] });
+  await fetch([5, 0]);
+  expect(await findings()).toMatchObject([{ message: expect.stringContaining('skipped 5 earlier records') }]);
+});
+
 test('a share group that has caught up gets advice only if it has had another member', async () => {
   const { kafka, findings } = await start();
   const join = async (memberId: string) => {

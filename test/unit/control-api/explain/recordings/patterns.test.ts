@@ -34,6 +34,19 @@ test('steady traffic gets one calm sentence with its lag, and no advice to rewin
   expect(steady.filter((each) => ['unknown', 'caught-up'].includes(each.cause) && !isHealthy(each))).toEqual([]);
 });
 
+test('a member whose coordinator has moved is still in the run that committed', () => {
+  const isCalm = (sample) => groupFindings(sample).every((each) => each.cause === 'caught-up' && isHealthy(each));
+  const calm = Object.values(samples)
+    .flat()
+    .filter((sample) => sample.members.length > 0 && isCalm(sample));
+  expect(calm.length).toBeGreaterThan(0);
+  for (const sample of calm) {
+    const moved = sample.notes.map((note) => ({ ...note, connectionId: 'new', firstMs: sample.nowMs }));
+    const findings = groupFindings({ ...sample, notes: [...sample.notes, ...moved] });
+    expect(findings.filter(({ cause, command }) => cause === 'caught-up' && command)).toEqual([]);
+  }
+});
+
 test('the decision table is current (OTTLA_RECORD=1)', () => {
   const sections = RUNS.map(({ title, pattern }) => {
     const labels = momentsOf(title).map(labelOf);
