@@ -26,9 +26,13 @@ export function explainStale(stale: StaleProducer, error: ErrorName): StaleExpla
         limit: stale.limitMs,
       });
     case 'new-producer':
-      return explained(text`another producer uses the same transactional.id, at epoch ${stale.currentEpoch}`, {
-        setting: 'transactional.id',
-      });
+      // An admin client aborts a transaction with the same request as a new producer.
+      return explained(
+        text`another producer or an administrator took over its transactional.id, at epoch ${stale.currentEpoch}`,
+        {
+          setting: 'transactional.id',
+        },
+      );
     case 'reinitialized':
       return explained(text`it has initialized itself again, which raised its epoch to ${stale.currentEpoch}`);
     case 'committed':

@@ -130,6 +130,52 @@ test('a group that owes its offsets to an earlier run is still advised to use an
   expect(text).toContain('use a new group ID');
 });
 
+test('a consumer that has rejoined is still in the run that committed', async () => {
+  const kafka = await startTestkit('broker', { topics });
+  await startService(kafka);
+  await order(kafka);
+  await kafka.expireMember('billing', (await kafka.group('billing')).members[0].memberId);
+  await kafka.waitFor({ group: 'billing', members: 1, timeoutMs: 60_000 });
+  expect((await kafka.explain()).findings).toMatchObject([{ cause: 'caught-up', remedy: '' }]);
+});
+
+test('a producer is not blamed for a transaction that an administrator has aborted', async () => {
+  const kafka = await startTestkit('broker', { topics });
+  const producer = kafkajs(kafka).producer({ transactionalId: 'billing' });
+  onTestFinished(() => producer.disconnect());
+  await producer.connect();
+  const transaction = await producer.transaction();
+  await transaction.send({ topic: 'orders', messages: [{ value: 'a' }] });
+  await kafka.abortTransaction({ transactionalId: 'billing' });
+  await expect(transaction.commit()).rejects.toThrow();
+  expect((await kafka.explain()).findings).toMatchObject([
+    {
+      message: expect.stringContaining('another producer or an administrator'),
+      remedy: expect.stringMatching(/^Unless an administrator/),
+    },
+  ]);
+});
+
+test('a group that reads a hidden topic is not told that the records of an unused one are gone', async () => {
+  let isRestricted = false;
+  const kafka = await startTestkit('broker', {
+    topics,
+    authorizer: ({ resourceName }) => !isRestricted || resourceName !== 'payments',
+  });
+  await kafka.produce('payments', [{ value: 'a' }]);
+  const consumer = kafkajs(kafka).consumer({ groupId: 'billing', maxWaitTimeInMs: 10 });
+  onTestFinished(() => consumer.disconnect());
+  await consumer.subscribe({ topics: ['orders', 'payments'], fromBeginning: true });
+  await consumer.run({ eachMessage: async () => {} });
+  await kafka.waitFor({ group: 'billing', lag: 0, timeoutMs: 60_000 });
+  const remote = await connect(kafka.bootstrapServers);
+  isRestricted = true;
+  const { text } = await remote.report();
+  isRestricted = false;
+  expect(text).toContain('it has topics that you may not describe');
+  expect(text).not.toContain('no records are left');
+});
+
 test('a report names the unhit faults, and only what its caller may describe', async () => {
   let isRestricted = false;
   const authorizer = ({ resourceType, resourceName }) =>

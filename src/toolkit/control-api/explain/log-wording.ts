@@ -190,7 +190,7 @@ export function deletedUnread({ title }: GroupCase, { problem, partition, offset
     problem,
     message: `${title} had not consumed ${counted(count, 'offset')} of ${partition.name}, from offset ${offset}, when retention or a trim deleted them.`,
     remedy:
-      "Produce the records again. Raise the topic's retention.ms or retention.bytes, and check the records' timestamps, by which retention measures their age.",
+      "Produce the records again. If retention deleted them, raise the topic's retention.ms or retention.bytes, and check the records' timestamps, by which retention measures their age.",
     ...place(partition, offset),
   };
 }

@@ -32,7 +32,7 @@ const RECOVERABLE_ERRORS: readonly unknown[] = [
 
 const REMEDY_BY_SETTING: Readonly<Record<string, string>> = {
   'transactional.id':
-    'Give each producer that runs at the same time its own transactional.id. If the newer one was meant to replace the older one, close the older one.',
+    'Unless an administrator aborted its transaction, give each producer that runs at the same time its own transactional.id. If the newer one was meant to replace the older one, close the older one.',
   'transaction.timeout.ms':
     "End each transaction sooner, or raise the producer's transaction.timeout.ms. Send the aborted records again.",
   'transaction.max.timeout.ms':

@@ -204,7 +204,9 @@ test('records that were deleted unread, before and after the group continues', a
   await shows('deleted-unread!', 'no-members');
   await consume();
   await kafka.waitFor({ group: 'crm', lag: 0 });
-  expect((await shows('deleted-unread!')).message).toContain('3 offsets of orders-0, from offset 1');
+  const { message, remedy } = await shows('deleted-unread!');
+  expect(message).toContain('3 offsets of orders-0, from offset 1');
+  expect(remedy).toContain('If retention deleted them');
 });
 
 test('fetches of a shared client ID are attributed to no group', async ({ kafka, consume, shows, eventually }) => {
