@@ -16,6 +16,8 @@ from ._report import mark_test_start, report_section
 _RESET_DEFAULTS = {"delete_topics": True, "keep_topics": (), "reset_schemas": False}
 _OPTION_NAMES = [*inspect.signature(Broker.start).parameters, *_RESET_DEFAULTS]
 _BROKER = pytest.StashKey[Broker]()
+# The cursor of the mark after a marker's topics were created. Otherwise, the reset marks the start of the test.
+_START = pytest.StashKey[str]()
 # For each broker that `ottla_session` has returned, the cursor of its mark at the start of the current test.
 _CURSORS = pytest.StashKey[WeakKeyDictionary[Broker, str]]()
 
@@ -75,6 +77,8 @@ def ottla(
     broker.timeout = _timeout(request.config)
     request.node.stash[_BROKER] = broker
     with _ottla_pool.prepared(broker, own_topics, **{name: options[name] for name in _RESET_DEFAULTS}):
+        if own_topics:
+            request.node.stash[_START] = mark_test_start(broker)
         yield broker
 
 
@@ -111,7 +115,7 @@ def pytest_runtest_makereport(item: pytest.Item) -> Generator[None, Any]:
     # After the last test's teardown, the pool has stopped the broker.
     if isinstance(broker, Broker) and (broker.running or report.when != "teardown"):
         was_reset = _BROKER in item.stash
-        after = None if was_reset else item.config.stash[_CURSORS].get(broker)
+        after = item.stash.get(_START, None) if was_reset else item.config.stash[_CURSORS].get(broker)
         report.sections.append(report_section(broker, after))
 
 
