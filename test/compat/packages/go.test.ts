@@ -12,6 +12,7 @@ import { manifest } from '../../../scripts/packaging/checkout.ts';
 import { releaseGo } from '../../../scripts/release/go.ts';
 import { builtPackages, environmentWithoutNode } from '../../support/packages.ts';
 import { repositoryPath, runOrThrow, temporaryFolder } from '../../support/processes.ts';
+import { expectSameReport } from '../../support/same-report.ts';
 import { firstMissing, suiteTitle } from '../../support/toolchain.ts';
 import { versionsOf } from '../released/history.ts';
 
@@ -77,6 +78,28 @@ describe.skipIf(what !== null)(title, { timeout: TIMEOUT_MS }, () => {
     const own = { ...env, OTTLA_CACHE_DIR: `${cwd} cache`, ...variables };
     return (command: string) => runOrThrow('sh', ['-c', command], { cwd, env: own, timeoutMs: TIMEOUT_MS });
   }
+
+  test('prints the same report as the other frameworks', async () => {
+    const shell = newProject('report', 'ottla', { OTTLA_BINARY: join(binPath, 'ottla') });
+    const code = `package shop
+
+import (
+	"testing"
+
+	. "ottla/ottlatest"
+)
+
+func TestFails(t *testing.T) {
+	kafka := Start(t, Topic("orders", 1), Topic("payments", 1))
+	kafka.Produce("orders", NewRecord{Value: "a"})
+	kafka.Produce("orders.dlq", NewRecord{Value: "a"})
+	kafka.SeekGroup("billing", SeekOptions{To: Earliest(), Topic: "orders"})
+	kafka.Fault(FaultRule{API: "Produce", Topic: "payments", Error: "NOT_ENOUGH_REPLICAS"})
+	t.Fail()
+}`;
+    writeFileSync(join(root, 'report', 'shop_test.go'), code);
+    expectSameReport(await shell('go mod edit -require=ottla@v0.0.0 -replace=ottla=../packages/go && ! go test'));
+  });
 
   test('installs and runs as docs/start/go.md says, without a download', async () => {
     const shell = newProject('shop', 'ottla', { GOPROXY: 'off' });

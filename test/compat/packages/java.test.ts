@@ -1,9 +1,10 @@
 // Runs the built ottla and ottla-junit jars in projects outside the checkout, without Node.js on the PATH.
-import { cpSync, readdirSync, readFileSync } from 'node:fs';
+import { cpSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { basename, join, resolve } from 'node:path';
 import { beforeAll, describe, expect, onTestFinished, test } from 'vitest';
 import { builtMaven, type Maven } from '../../support/maven.ts';
 import { repositoryPath, temporaryFolder } from '../../support/processes.ts';
+import { expectSameReport } from '../../support/same-report.ts';
 import { firstMissing, JAVA_REQUIREMENTS, suiteTitle } from '../../support/toolchain.ts';
 import { versionsOf } from '../released/history.ts';
 
@@ -45,6 +46,29 @@ describe.skipIf(missing !== null)(title, { timeout: TIMEOUT_MS }, () => {
     const { passed, report } = await mavenTest('packages/java/tests', '-Djunit.version=6.1.3', only);
     expect(passed).toBe(5);
     expect(report).toContain('junit-jupiter-api-6.');
+  });
+
+  test('JUnit prints the same report as the other frameworks', async () => {
+    const { path, remove } = temporaryFolder('java report');
+    onTestFinished(remove);
+    const code = `
+import dev.ottla.*;
+
+@dev.ottla.junit.OttlaTest(topics = {"orders", "payments"})
+class ReportTest {
+  @org.junit.jupiter.api.Test
+  void fails(Ottla kafka) {
+    kafka.produce("orders", NewRecord.of("a"));
+    kafka.produce("orders.dlq", NewRecord.of("a"));
+    kafka.seek("billing", Seek.toEarliest().topic("orders"));
+    kafka.fault(new FaultRule().api("Produce").topic("payments").error("NOT_ENOUGH_REPLICAS"));
+    throw new AssertionError();
+  }
+}`;
+    mkdirSync(join(path, 'src/test/java'), { recursive: true });
+    writeFileSync(join(path, 'src/test/java/ReportTest.java'), code);
+    writeFileSync(join(path, 'pom.xml'), read(`${EXAMPLE}/pom.xml`));
+    expectSameReport(await maven(path, ['test', '-Dmaven.test.failure.ignore']));
   });
 
   test.each(examples)(`${EXAMPLE} of %s passes on JUnit 6`, async (_, root) => {

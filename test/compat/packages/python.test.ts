@@ -6,6 +6,7 @@ import { pathToFileURL } from 'node:url';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { builtPackages, environmentWithoutNode } from '../../support/packages.ts';
 import { repositoryPath, runOrThrow, temporaryFolder } from '../../support/processes.ts';
+import { expectSameReport } from '../../support/same-report.ts';
 import { firstMissing, suiteTitle } from '../../support/toolchain.ts';
 import { versionsOf } from '../released/history.ts';
 
@@ -83,6 +84,21 @@ print(json.dumps({"requires": m.requires("ottla"), "files": [str(file) for file 
     writeFileSync(join(home, 'test_docs.py'), code);
     const count = code.match(/def test_/g)?.length;
     expect(await run(python, ['-m', 'pytest', 'test_docs.py'], home)).toContain(`= ${count} passed in `);
+  });
+
+  test('prints the same report as the other frameworks', async () => {
+    const code = `
+import pytest
+
+@pytest.mark.ottla(topics=["orders", {"name": "payments", "records": [{"value": "seed"}]}])
+def test_fails(ottla):
+    ottla.produce("orders", [{"value": "a"}])
+    ottla.produce("orders.dlq", [{"value": "a"}])
+    ottla.seek("billing", to="earliest", topic="orders")
+    ottla.fault(api="Produce", topic="payments", error="NOT_ENOUGH_REPLICAS")
+    assert False`;
+    writeFileSync(join(home, 'test_report.py'), code);
+    expectSameReport(await run('sh', ['-c', '! venv/bin/python -m pytest test_report.py'], home));
   });
 
   // The two slow tests run at the same time, because the first one mostly uses one core.

@@ -1,9 +1,10 @@
 // Installs the packed tarball in copies of the Node.js examples, and runs them and the files in cases/ with their runners.
-import { cpSync, mkdirSync, readdirSync, readFileSync, rmSync } from 'node:fs';
+import { cpSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { useOwnBuild } from '../../../.ci/own-build.js';
 import { repositoryPath, runOrThrow, temporaryFolder } from '../../support/processes.ts';
+import { expectSameReport } from '../../support/same-report.ts';
 
 const TIMEOUT_MS = 300_000;
 const INSTALL = 'npm install --ignore-scripts --prefer-offline --no-audit --no-fund';
@@ -91,6 +92,25 @@ describe('the fixtures in the packed package', { timeout: TIMEOUT_MS }, () => {
     expect(output).toMatch(/Problem: Group "crm"/);
     expect(output).not.toMatch(/open handle|Unhandled|failed to run|Failed Suites/);
     expect(readdirSync(join(folder.path, 'tmp')).filter((name) => name.startsWith('ottla'))).toEqual([]);
+  });
+
+  test.each([
+    [
+      'vitest',
+      'report.spec.mjs',
+      `import { kafkaTest } from 'ottla/vitest';
+      import fail from './cases/report.cjs';
+      kafkaTest({ topics: ['orders', 'payments'] })('fails', ({ kafka }) => fail(kafka), 60_000);`,
+    ],
+    [
+      'jest',
+      'report.spec.js',
+      `const kafka = require('ottla/jest').useKafka({ topics: ['orders', 'payments'] });
+      test('fails', () => require('./cases/report.cjs')(kafka), 60_000);`,
+    ],
+  ])('%s prints the same report as the other frameworks', async (runner, name, code) => {
+    writeFileSync(join(pathOf(runner), name), code);
+    expectSameReport(await runIn(runner, `! npm test -- ${name}`));
   });
 
   test('the types tell a broker from a cluster, and fit kafkajs', async () => {
