@@ -1,4 +1,4 @@
-/** How the front ends differ. Each difference is intended, or was released and so cannot change. */
+/** How the front ends differ. */
 import { REGISTRY_PORT } from '../../config/registry-settings.ts';
 import type { Settings } from '../broker-options.ts';
 import type { GivenOptions } from './given-options.ts';
