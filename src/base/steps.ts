@@ -14,6 +14,12 @@ export type Pause = ReturnType<() => void>;
 
 export type SliceBudget = Pick<TimeBudget, 'isSpent' | 'nextIteration'>;
 
+/**
+ * Steps that have finished. A function that usually has little to do can do that at once and return these, which saves
+ * a generator. Its caller must then run the result before it does anything else.
+ */
+export const NO_STEPS: Steps<void> = (function* () {})();
+
 export function runToCompletion<Result>(steps: Iterator<unknown, Result, undefined>): Result {
   for (;;) {
     const step = steps.next();

@@ -1,6 +1,6 @@
 /** Writes JSON in steps, so that a large text neither blocks the event loop nor has to be in memory as a whole. */
 import { printable } from '../../base/printable.ts';
-import type { Steps } from '../../base/steps.ts';
+import { NO_STEPS, type Steps } from '../../base/steps.ts';
 import { BYTES_PER_STEP, characterStart } from './json-literals.ts';
 
 /** A writer appends to the text. The caller may take the text away between two steps. */
@@ -46,13 +46,16 @@ function isShortScalar(value: unknown): boolean {
 }
 
 /** Writes text or valid UTF-8 as a string, with an escape for every character that a terminal acts on. */
-export function* writeString(text: string | Buffer, output: JsonOutput): Steps<void> {
-  if (text.length <= BYTES_PER_STEP) output.text += stringLiteral(text.toString());
-  else {
-    output.text += '"';
-    yield* writeText(text, output, (part) => stringLiteral(part).slice(1, -1));
-    output.text += '"';
-  }
+export function writeString(text: string | Buffer, output: JsonOutput): Steps<void> {
+  if (text.length > BYTES_PER_STEP) return writeLongString(text, output);
+  output.text += stringLiteral(text.toString());
+  return NO_STEPS;
+}
+
+function* writeLongString(text: string | Buffer, output: JsonOutput): Steps<void> {
+  output.text += '"';
+  yield* writeParts(text, output, (part) => stringLiteral(part).slice(1, -1));
+  output.text += '"';
 }
 
 export function stringLiteral(text: string): string {
@@ -60,8 +63,15 @@ export function stringLiteral(text: string): string {
   return /[^ !#-[\]-~]/.test(text) ? printable(JSON.stringify(text)) : `"${text}"`;
 }
 
-/** Writes text or valid UTF-8. No part that `convert` receives ends inside a character. */
-export function* writeText(text: string | Buffer, output: JsonOutput, convert = (part: string) => part): Steps<void> {
+/** Writes text or valid UTF-8. */
+export function writeText(text: string | Buffer, output: JsonOutput): Steps<void> {
+  if (text.length > BYTES_PER_STEP) return writeParts(text, output, (part) => part);
+  output.text += text.toString();
+  return NO_STEPS;
+}
+
+/** No part that `convert` receives ends inside a character. */
+function* writeParts(text: string | Buffer, output: JsonOutput, convert: (part: string) => string): Steps<void> {
   for (let start = 0; start < text.length;) {
     if (start > 0) yield;
     let end = start + BYTES_PER_STEP;

@@ -4,7 +4,7 @@
  */
 import { isUtf8 } from 'node:buffer';
 import { printable } from '../../../base/printable.ts';
-import { CHEAP_ITEMS_PER_STEP, runToCompletion, type Steps } from '../../../base/steps.ts';
+import { CHEAP_ITEMS_PER_STEP, NO_STEPS, runToCompletion, type Steps } from '../../../base/steps.ts';
 import { BYTES_PER_STEP, hasLineBreak, withoutWhitespace } from '../../json/json-literals.ts';
 import { JsonLimitError, JsonReader, JsonSyntaxError } from '../../json/json-reader.ts';
 import { type JsonOutput, stringLiteral, writeBase64, writeString, writeText } from '../../json/json-writer.ts';
@@ -83,10 +83,9 @@ function* writeContent({ key, value, rawHeaders }: RecordData, output: JsonOutpu
   yield* writeHeadersMember(rawHeaders, output);
 }
 
-function* writeHeadersMember(headers: Headers, output: JsonOutput): Steps<void> {
-  output.text += '"headers":';
-  if (headers.length === 0) output.text += '{}';
-  else yield* writeHeaders(headers, output);
+function writeHeadersMember(headers: Headers, output: JsonOutput): Steps<void> {
+  output.text += headers.length === 0 ? '"headers":{}' : '"headers":';
+  return headers.length === 0 ? NO_STEPS : writeHeaders(headers, output);
 }
 
 function* writeBase64Content({ key, value, rawHeaders }: RecordData, output: JsonOutput): Steps<void> {
@@ -109,18 +108,19 @@ function* writeBase64Member(prefix: string, bytes: Buffer | null, output: JsonOu
   else yield* writeBase64(bytes, output);
 }
 
-function* writeMember(
+function writeMember(
   name: string,
   bytes: Buffer | null,
   output: JsonOutput,
   write: (text: Buffer, output: JsonOutput) => Steps<void>,
 ): Steps<void> {
-  if (bytes === null) output.text += `"${name}":null`;
-  else {
-    const isText = isUtf8(bytes);
-    output.text += isText ? `"${name}":` : `"${name}Base64":`;
-    yield* isText ? write(bytes, output) : writeBase64(bytes, output);
+  if (bytes === null) {
+    output.text += `"${name}":null`;
+    return NO_STEPS;
   }
+  const isText = isUtf8(bytes);
+  output.text += isText ? `"${name}":` : `"${name}Base64":`;
+  return isText ? write(bytes, output) : writeBase64(bytes, output);
 }
 
 /** If such a text is JSON, parsing it as a key or value gives the same bytes again. */
