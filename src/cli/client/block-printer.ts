@@ -19,12 +19,6 @@ export interface PrintOptions {
   readonly stopped?: AbortSignal | undefined;
 }
 
-interface Block {
-  readonly records: RecordData[];
-  readonly parts: Part[];
-  bytes: number;
-}
-
 /**
  * A failed write does not say how much of it arrived, so a member stays within Linux's PIPE_BUF, which a pipe accepts
  * completely or not at all. A larger record is its own block.
@@ -50,22 +44,19 @@ export class BlockPrinter<Item extends RecordData> {
   async print(records: readonly Item[], options: PrintOptions): Promise<void> {
     const isMember = options.receipt !== undefined;
     const bytesMax = BLOCK_BYTES_MAX[isMember ? 'member' : 'other'];
-    let block: Block = { records: [], parts: [], bytes: 0 };
+    let block = new Block(bytesMax);
     try {
       for (const record of records) {
         const formatted = this.#format(record);
         const parts = formatted instanceof Promise ? await unlessAborted(formatted, options.interrupted) : formatted;
-        let bytes = 0;
-        for (const part of parts) bytes += typeof part === 'string' ? Buffer.byteLength(part) : part.length;
-        if (block.bytes + bytes > bytesMax || (isMember && this.count < SINGLE_RECORDS)) {
+        const size = sizeOf(parts);
+        if (block.size + size > bytesMax || (isMember && this.count < SINGLE_RECORDS)) {
           const full = block;
-          block = { records: [], parts: [], bytes: 0 };
+          block = new Block(Math.max(size, bytesMax));
           await this.#write(full, options);
           if (options.receipt?.isRevoked() === true) return;
         }
-        block.records.push(record);
-        for (const part of parts) block.parts.push(part);
-        block.bytes += bytes;
+        block.add(record, parts);
       }
     } finally {
       await this.#write(block, options);
@@ -82,7 +73,7 @@ export class BlockPrinter<Item extends RecordData> {
     stopped?.throwIfAborted();
     if (receipt?.isRevoked() === true) return;
 
-    await unlessAborted(this.#output.write(bytesOf(block)), interrupted);
+    await unlessAborted(this.#output.write(block.bytes), interrupted);
     this.count += records.length;
     for (let index = 0; receipt !== undefined && index < records.length; index++) {
       const [record, next] = [records[index]!, records[index + 1]];
@@ -91,16 +82,35 @@ export class BlockPrinter<Item extends RecordData> {
   }
 }
 
-function bytesOf({ parts, bytes: length }: Block): Buffer {
-  const bytes = Buffer.allocUnsafe(length);
-  let position = 0;
-  for (const part of parts) {
-    if (typeof part === 'string') position += bytes.write(part, position);
-    else {
-      // This is faster than Buffer's own `copy` for small parts.
-      bytes.set(part, position);
-      position += part.length;
+class Block {
+  readonly records: RecordData[] = [];
+  size = 0;
+  readonly #buffer: Buffer;
+
+  constructor(capacity: number) {
+    this.#buffer = Buffer.allocUnsafe(capacity);
+  }
+
+  get bytes(): Buffer {
+    return this.#buffer.subarray(0, this.size);
+  }
+
+  add(record: RecordData, parts: readonly Part[]): void {
+    this.records.push(record);
+    for (const part of parts) {
+      if (typeof part === 'string') this.size += this.#buffer.write(part, this.size);
+      else if (part.length === 1) this.#buffer[this.size++] = part[0]!;
+      else {
+        // This is faster than Buffer's own `copy` for small parts.
+        this.#buffer.set(part, this.size);
+        this.size += part.length;
+      }
     }
   }
-  return bytes;
+}
+
+function sizeOf(parts: readonly Part[]): number {
+  let size = 0;
+  for (const part of parts) size += typeof part === 'string' ? Buffer.byteLength(part) : part.length;
+  return size;
 }

@@ -24,32 +24,38 @@ export function recordFormatter(flags: OutputFlags, output: Output): (record: Sh
   // A tab can only be whitespace between the tokens of a JSON value, where an escape would be invalid.
   const shown = (line: string): string => (isTerminal ? printable(line.replaceAll('\t', ' ')) : line);
   if (isJson) return (record) => [`${shown(shownRecordToJson(record, flags))}\n`];
-  // A pipe gets bytes, so the fixed parts are encoded once.
-  const template = (flags.format ?? templateOf(flags)).map((token) =>
-    isToken(token) || isTerminal ? token : Buffer.from(token),
-  );
   // With a format string, kcat and rpk print nothing for null.
   const nullText = flags.null ?? (flags.format === undefined ? 'null' : '');
+  const writers = (flags.format ?? templateOf(flags)).map((token): Writer => {
+    if (isToken(token)) return tokenWriter(token, nullText, output);
+    // A pipe gets bytes, so the fixed parts are encoded once.
+    const part = isTerminal && typeof token === 'string' ? token : Buffer.from(token);
+    return () => (isTerminal ? terminalPart(part) : part);
+  });
+  return (record) => writers.map((write) => write(record));
+}
+
+type Writer = (record: ShownRecord) => Part;
+
+function tokenWriter(token: Token, nullText: string, output: Output): Writer {
+  const { field } = token;
   return (record) => {
-    const parts: Part[] = [];
-    for (const token of template) {
-      if (!isToken(token)) {
-        parts.push(token);
-        continue;
-      }
-      const { field } = token;
-      for (const part of partsOf(record, token)) parts.push(part ?? nullText);
-      const reason = field === 'key' ? record.keyError : field === 'value' ? record.valueError : undefined;
-      if (reason !== undefined && token.format === undefined) {
-        if (isTerminal) parts.push(`  (${field} not decoded: ${printable(reason)})`);
-        else
-          output.warn(
-            `the ${field} at partition ${record.partition}, offset ${record.offset} is not decoded. ${reason}`,
-          );
-      }
+    const parts = partsOf(record, token);
+    const reason = field === 'key' ? record.keyError : field === 'value' ? record.valueError : undefined;
+    const isUndecoded = reason !== undefined && token.format === undefined;
+    if (output.isTerminal) {
+      const text = parts.map((part) => terminalPart(part ?? nullText)).join('');
+      return isUndecoded ? `${text}  (${field} not decoded: ${printable(reason)})` : text;
     }
-    return isTerminal ? parts.map((part) => (typeof part === 'string' ? part : terminalText(part))) : parts;
+    if (isUndecoded)
+      output.warn(`the ${field} at partition ${record.partition}, offset ${record.offset} is not decoded. ${reason}`);
+    if (parts.length === 1) return parts[0] ?? nullText;
+    return Buffer.concat(parts.map((part) => Buffer.from(part ?? nullText)));
   };
+}
+
+function terminalPart(part: Part): string {
+  return typeof part === 'string' ? part : terminalText(part);
 }
 
 /** Without `--print`, the headers and the key are printed if another flag refers to them. */

@@ -119,6 +119,7 @@ export class TopicsReader implements RecordSource {
   }
 
   #inTimeRange({ reader, stops }: Topic, records: BatchRecord[]): RecordData[] {
+    if ((this.#limits.sinceMs ?? this.#limits.untilMs) === undefined) return records;
     const { sinceMs = Number.NEGATIVE_INFINITY, untilMs = Number.POSITIVE_INFINITY, stopsAtLater } = this.#limits;
     return records.filter(({ partition, offset, timestamp, timestampType }) => {
       // Only the broker's own timestamps are known to be in order.
