@@ -6,7 +6,7 @@
 import { MinHeap } from '../../../base/min-heap.ts';
 import type { RecordData } from '../../public/records.ts';
 import type { ClientSession } from '../client-session.ts';
-import { detached, memoryOf } from '../records/read-topic.ts';
+import { detached, memoryOf, memoryOfRecord } from '../records/read-topic.ts';
 import { Reader } from '../records/reader.ts';
 import type { Deletion, UnreadRange } from './copy-cursor.ts';
 
@@ -25,16 +25,21 @@ interface Queue {
 }
 
 /** Each partition of a write costs the broker an append, so a chunk of many partitions has more records. */
-const CHUNK = { records: 5000, recordsPerPartition: 100, bytes: 8 * 1024 * 1024 } as const;
-/** The partitions of a merge share this memory, but each holds at least one record. */
-const MERGE_BYTES = 16 * 1024 * 1024;
-const SHARING_QUEUES_MAX = 8;
+const CHUNK = { records: 5000, recordsPerPartition: 200 } as const;
+/**
+ * The partitions of a merge share this memory, but each holds at least one record. A chunk may take half as much. A
+ * share that is smaller than a batch fetches that batch several times.
+ */
+const MERGE_BYTES = { inBroker: 16 * 1024 * 1024, inCommand: 96 * 1024 * 1024 } as const;
+/** A few partitions need only a few batches each. */
+const SHARE_BYTES_MAX = 4 * 1024 * 1024;
 
 export class RangeReader {
   readonly #session: ClientSession;
   readonly #reader: Reader;
   readonly #queues: ReadonlyMap<number, Queue>;
   readonly #merges: boolean;
+  readonly #mergeBytes: number;
   /** The queues that have records, with that of the next record first. */
   readonly #ready = new MinHeap<Queue>((a, b) => a.timestamp - b.timestamp || a.partition - b.partition);
   /** Whether a partition that has no queued record may have an older one than the others. */
@@ -45,6 +50,8 @@ export class RangeReader {
     this.#reader = reader;
     this.#queues = queues;
     this.#merges = merges && queues.size > 1;
+    const bytesMax = MERGE_BYTES[session.onResultBytes === undefined ? 'inCommand' : 'inBroker'];
+    this.#mergeBytes = Math.min(bytesMax, Math.max(MERGE_BYTES.inBroker, queues.size * SHARE_BYTES_MAX));
     this.#updateQueues();
   }
 
@@ -73,11 +80,11 @@ export class RangeReader {
     const chunk: RecordData[] = [];
     let bytes = 0;
     const countMax = Math.max(CHUNK.records, CHUNK.recordsPerPartition * this.#queues.size);
-    while (chunk.length < countMax && bytes < CHUNK.bytes) {
+    while (chunk.length < countMax && bytes < this.#mergeBytes / 2) {
       const queue = this.#mustFetch ? undefined : this.#ready.pop();
       if (queue !== undefined) {
         const record = queue.records.pop()!;
-        const size = memoryOf([record]);
+        const size = memoryOfRecord(record);
         chunk.push(record);
         bytes += size;
         queue.bytes -= size;
@@ -113,19 +120,20 @@ export class RangeReader {
   /** Refills the queues that are less than half full, which saves requests, and returns whether any record arrived. */
   async #fetch(chunkBytes: number): Promise<boolean> {
     const queues = [...this.#queues.values()];
-    const bytes = MERGE_BYTES / queues.length;
+    const bytes = this.#mergeBytes / queues.length;
     const low = queues.filter((queue) => isUnfetched(queue) && queue.bytes < bytes / 2);
     if (low.length === 0) return false;
     const share = { partitions: new Set(low.map(({ partition }) => partition)), bytes };
     const polled = await this.#reader.poll(this.#merges ? { share } : {});
     const records = polled.filter(({ partition, offset }) => offset < this.#queues.get(partition)!.range.endOffset);
 
-    // A queued record keeps its whole response in memory, and each queue may hold the records of another one.
-    const detaches = this.#merges && queues.length > SHARING_QUEUES_MAX;
+    // A queued record keeps the bytes that it was decoded from in memory, and a batch may be far larger than a share.
+    const kept = (record: RecordData): RecordData =>
+      ((record.value ?? record.key)?.buffer.byteLength ?? bytes) < bytes ? record : detached(record);
     for (const [partition, added] of Map.groupBy(records, (record) => record.partition)) {
       const queue = this.#queues.get(partition)!;
       const wasEmpty = queue.records.length === 0;
-      queue.records = (detaches ? added.map(detached) : added).reverse().concat(queue.records);
+      queue.records = (this.#merges ? added.map(kept) : added).reverse().concat(queue.records);
       queue.bytes += memoryOf(added);
       if (wasEmpty) this.#offer(queue);
     }

@@ -54,6 +54,7 @@ export class RecordMatcher {
 
   /** Returns the matching records unchanged, in their order. */
   async select(records: readonly RecordData[]): Promise<RecordData[]> {
+    if (this.text === null && this.#filter === undefined) return [...records];
     return runTimeSliced(this.#select(records), this.#budget);
   }
 

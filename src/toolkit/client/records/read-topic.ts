@@ -173,7 +173,11 @@ async function readRest(
 }
 
 export function memoryOf(records: readonly RecordData[]): number {
-  return records.reduce((sum, record) => sum + recordSize(record) + overheadOf(record.rawHeaders), 0);
+  return records.reduce((sum, record) => sum + memoryOfRecord(record), 0);
+}
+
+export function memoryOfRecord(record: RecordData): number {
+  return recordSize(record) + overheadOf(record.rawHeaders);
 }
 
 /** A record shares its memory with a whole response, so a few matches could otherwise keep all of a topic in memory. */

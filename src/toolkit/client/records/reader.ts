@@ -252,7 +252,7 @@ export class Reader {
         (follow || cursor.offset < cursor.endOffset),
     );
     const groups = groupedBy(wanted, ({ partition }) => this.#topic.partitions[partition]?.leaderId ?? -1);
-    const partitionBytes = share && Math.max(share.bytes, this.#batchBytesMax);
+    const partitionBytes = share && Math.max(share.bytes / 2, this.#batchBytesMax);
     for (const [leaderId, led] of groups) {
       if (leaderId >= 0 && !this.#fetches.has(leaderId)) this.#startFetch(leaderId, led, { waitMs, partitionBytes });
     }
@@ -268,10 +268,12 @@ export class Reader {
         const cursor = this.#cursors.get(fetched.partitionIndex)!;
         if (cursor.isStopped || bytes >= this.#pollBytes) continue;
         const bytesMax = Math.min(this.#pollBytes, share?.bytes ?? POLL_BYTES_MAX);
-        bytes += await this.#read(cursor, fetched, records, bytesMax).catch((error: unknown) => {
-          failures.push(error instanceof RecordError ? this.#unreadable(cursor, error) : error);
-          return 0;
-        });
+        bytes += await this.#read(cursor, share ? ownCopy(fetched) : fetched, records, bytesMax).catch(
+          (error: unknown) => {
+            failures.push(error instanceof RecordError ? this.#unreadable(cursor, error) : error);
+            return 0;
+          },
+        );
         if (share !== undefined && this.#cursors.size > SHARED_DECODERS_MAX) cursor.unfinished = null;
       }
       this.#decodedBytes += bytes;
@@ -406,4 +408,9 @@ export class Reader {
       cause,
     });
   }
+}
+
+/** The records of a share may be queued for long, and would otherwise keep the other partitions' bytes in memory. */
+function ownCopy(fetched: FetchedPartition): FetchedPartition {
+  return { ...fetched, records: fetched.records && Buffer.from(fetched.records) };
 }
