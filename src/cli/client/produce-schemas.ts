@@ -44,8 +44,8 @@ export function schemaIdWarner(
   let fields = FIELDS.filter((field) => flags.keepSchemaIds !== true && !flags[`${field}Format`]);
   return ({ given, written }, name) => {
     for (const field of fields) {
-      const id = given[field] === written[field] ? carriedId(field, given) : null;
-      if (id === null) continue;
+      const id = carriedId(field, given);
+      if (id === null || given[field] !== written[field]) continue;
       fields = fields.filter((each) => each !== field);
       output.warn(
         `The ${field} of ${name} seems to have the schema id ${id}, which is written unchanged and may name another schema here. ${ID_REMEDY}`,

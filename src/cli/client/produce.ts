@@ -27,7 +27,7 @@ import { collectHeaderFormat } from './record-formats.ts';
 import { recordParser } from './record-input.ts';
 import { keySeparator, type Separator, separator } from './separators.ts';
 import { splitInput, textLines } from './split-input.ts';
-import { endOfInputKeys, untilEndKey } from './typed-input.ts';
+import { chunksOf, endOfInputKeys } from './standard-input.ts';
 
 interface ProduceFlags extends SchemaFlags {
   delimiter?: Separator;
@@ -143,12 +143,12 @@ async function writeAll(
 ): Promise<void> {
   const { session, output } = context;
   const partitioner = flags.partition === undefined ? (flags.partitioner ?? configuredPartitioner(context)) : undefined;
-  const producer = new Producer(session, { ...flags, partitioner, isStreaming: true });
+  const producer = new Producer(session, { ...flags, partitioner, isStreaming: true, omitsPositions: !output.isJson });
 
   // A wrong schema, address or topic is reported before the command waits for input.
   const encoder = await encoderOf(context, topic, flags);
   const missing = await session.client.topic(topic, 'The other topics are').catch((error: unknown) => error);
-  await producer.check([{ topic, records: [] }]);
+  await producer.prepare([{ topic, records: [] }]);
   if (missing instanceof TestkitError && missing.code === 'OTTLA_NOT_FOUND') {
     // The name of a broker's first topic cannot be a typing error for another.
     const { topics } = await session.client.retrying(() => session.client.metadata(null));
@@ -184,7 +184,7 @@ async function writeAll(
       const records = parsed.map(({ record }) => record);
       const nameOf = (index: number): string => input.nameOf(parsed[index]!.number);
       const positions = await producer.send({ topic, records, nameOf });
-      written += positions.length;
+      written += records.length;
 
       await warnOfExpiry(records, nameOf);
       // The name of a topic has nothing that a terminal acts on.
@@ -218,7 +218,7 @@ async function* readInput({ input, output }: Context): AsyncGenerator<Buffer> {
   const stdin = input();
   if (stdin.isTTY === true) output.hint(`Type one record per line. Press ${endOfInputKeys()} to finish.`);
   try {
-    yield* untilEndKey(stdin, stdin);
+    yield* chunksOf(stdin);
   } catch (cause) {
     throw new TestkitError('OTTLA_INVALID_ARGUMENT', `Cannot read standard input: ${errorMessage(cause)}.`, { cause });
   }

@@ -1,6 +1,6 @@
 import { errorMessage } from '../../base/error-text.ts';
 import { TestkitError } from '../../toolkit/public/errors.ts';
-import { untilEndKey } from './typed-input.ts';
+import { chunksOf } from './standard-input.ts';
 
 /** Reads standard input until it ends or exceeds `bytesMax`, which the caller sees from the length. */
 export async function readInput(
@@ -10,7 +10,7 @@ export async function readInput(
   const chunks: Buffer[] = [];
   let size = 0;
   try {
-    for await (const chunk of untilEndKey(input, input)) {
+    for await (const chunk of chunksOf(input)) {
       chunks.push(chunk);
       size += chunk.length;
       if (size > bytesMax) break;

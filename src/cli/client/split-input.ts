@@ -3,7 +3,7 @@ import { TestkitError } from '../../toolkit/public/errors.ts';
 
 /** This is more than the 100 MiB that a broker accepts in a request by default. */
 export const PIECE_BYTES_MAX = 128 * 1024 * 1024;
-const CARRIAGE_RETURN = 0x0d;
+export const CARRIAGE_RETURN = 0x0d;
 
 /**
  * Yields the pieces that each chunk completes, so a line is available as soon as it is typed. The last piece needs no

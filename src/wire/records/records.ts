@@ -209,7 +209,7 @@ export function readRecords(batch: Buffer): Record[] {
 
 export interface RecordInput {
   /** In milliseconds. Defaults to the batch's `nowMs`. */
-  readonly timestamp?: Long;
+  readonly timestamp?: Long | undefined;
   readonly key: Buffer | null;
   readonly value: Buffer | null;
   readonly headers?: readonly RecordHeader[] | undefined;

@@ -1,10 +1,11 @@
 /** Turns lines of the form `[headers TAB][key TAB]value` into records. */
 
+import { isUtf8 } from 'node:buffer';
 import { javaSplit } from '../../../base/java-split.ts';
 import { quoted } from '../../../base/phrases.ts';
-import type { EncodedRecord } from '../../../toolkit/client/records/encoded-record.ts';
+import { type EncodedRecord, NO_HEADERS } from '../../../toolkit/client/records/encoded-record.ts';
 import { invalid } from '../../../toolkit/public/errors.ts';
-import { splitInput } from '../../client/split-input.ts';
+import { CARRIAGE_RETURN, needleOf, textLines } from '../../client/split-input.ts';
 import { isOn, type Properties } from './properties.ts';
 
 const SEPARATORS = {
@@ -24,45 +25,56 @@ export const READER_PROPERTIES = [
 ];
 
 /** Yields the lines that each chunk completes. As in Java, a lone CR also ends a line, and invalid UTF-8 is replaced. */
-export async function* linesOf(input: AsyncIterable<Buffer>): AsyncGenerator<string[]> {
-  for await (const lines of splitInput(input, Buffer.from('\n'))) {
-    const texts = lines.map((line) => line.toString());
-    yield texts.some((text) => text.includes('\r'))
-      ? texts.flatMap((text) => text.replace(/\r$/, '').split('\r'))
-      : texts;
+export async function* linesOf(input: AsyncIterable<Buffer>): AsyncGenerator<Buffer[]> {
+  for await (const lines of textLines(input)) {
+    yield lines.every((line) => isUtf8(line) && !line.includes(CARRIAGE_RETURN))
+      ? lines
+      : lines.flatMap((line) => line.toString().split('\r')).map((text) => Buffer.from(text));
   }
 }
 
-export function lineParser(properties: Properties): (line: string, lineNumber: number) => EncodedRecord {
+export function lineParser(properties: Properties): (line: Buffer, lineNumber: number) => EncodedRecord {
   const separator = (name: Separator): string => properties.get(name) ?? SEPARATORS[name];
   const [parsesHeaders, parsesKey, ignoresErrors] = ['parse.headers', 'parse.key', 'ignore.error'].map((name) =>
     isOn(properties, name),
   );
   const nullMarker = properties.get('null.marker');
   refuseAmbiguity(separator, nullMarker);
-  const splitHeaders = headerSplitter(separator('headers.separator'));
-  const bytesOf = (text: string | null): Buffer | null =>
-    text === null || text === nullMarker ? null : Buffer.from(text);
-  return (line, lineNumber) => {
-    const split = (text: string, name: Separator): [string, string] | null => {
-      const mark = separator(name);
-      const at = text.indexOf(mark);
-      if (at >= 0) return [text.slice(0, at), text.slice(at + mark.length)];
+  const nullBytes = nullMarker === undefined ? null : Buffer.from(nullMarker);
+  const orNull = (bytes: Buffer | null): Buffer | null => (bytes === null || nullBytes?.equals(bytes) ? null : bytes);
+
+  const splitterAt = (name: Separator) => {
+    const mark = Buffer.from(separator(name));
+    const needle = needleOf(mark);
+    return (bytes: Buffer, lineNumber: number): [Buffer, Buffer] | null => {
+      const at = bytes.indexOf(needle);
+      if (at >= 0) return [bytes.subarray(0, at), bytes.subarray(at + mark.length)];
       if (ignoresErrors) return null;
       throw invalid(
-        `Line ${lineNumber} has no ${name} (${JSON.stringify(mark)}) in ${quoted(text)}. Add it, or set ignore.error=true.`,
+        `Line ${lineNumber} has no ${name} (${JSON.stringify(separator(name))}) in ${quoted(bytes.toString())}. Add it, or set ignore.error=true.`,
       );
     };
-    const [headerText, rest] = (parsesHeaders && split(line, 'headers.delimiter')) || [null, line];
-    const [key, value] = (parsesKey && split(rest, 'key.separator')) || [null, rest];
-    const pairs = headerText === null || headerText === nullMarker ? [] : splitHeaders(headerText);
-    const headers = pairs.map((pair) => {
-      const [name, item] = split(pair, 'headers.key.separator') ?? [pair, null];
-      if (item !== null && name === nullMarker)
+  };
+  const splitAfterHeaders = splitterAt('headers.delimiter');
+  const splitAfterKey = splitterAt('key.separator');
+  const splitAfterName = splitterAt('headers.key.separator');
+  const splitHeaders = headerSplitter(separator('headers.separator'));
+
+  const headersIn = (bytes: Buffer, lineNumber: number): EncodedRecord['headers'] =>
+    splitHeaders(bytes.toString()).map((pair) => {
+      const [name, item] = splitAfterName(Buffer.from(pair), lineNumber) ?? [pair, null];
+      if (item !== null && name.toString() === nullMarker)
         throw invalid(`Line ${lineNumber} has the null.marker as a header's name, which cannot be null.`);
-      return [name, bytesOf(item)] as const;
+      return [name.toString(), orNull(item)];
     });
-    return { key: bytesOf(key), value: bytesOf(value), headers };
+
+  return (line, lineNumber) => {
+    const withHeaders = parsesHeaders ? splitAfterHeaders(line, lineNumber) : null;
+    const rest = withHeaders?.[1] ?? line;
+    const withKey = parsesKey ? splitAfterKey(rest, lineNumber) : null;
+    const headerBytes = orNull(withHeaders?.[0] ?? null);
+    const headers = headerBytes === null ? NO_HEADERS : headersIn(headerBytes, lineNumber);
+    return { key: orNull(withKey?.[0] ?? null), value: orNull(withKey?.[1] ?? rest), headers };
   };
 }
 

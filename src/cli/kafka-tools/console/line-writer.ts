@@ -1,7 +1,7 @@
 /** Writes the console producer's records as a Java producer with the same settings would. */
 import { pause } from '../../../base/abortable-waits.ts';
 import { loneBatchSizeOf } from '../../../toolkit/client/records/batch-plan.ts';
-import { Producer } from '../../../toolkit/client/records/producer.ts';
+import { type PreparedWrite, Producer } from '../../../toolkit/client/records/producer.ts';
 import { invalid, TestkitError } from '../../../toolkit/public/errors.ts';
 import { compressionTypes, RECORD_BATCH_OVERHEAD } from '../../../wire/records/record-batch.ts';
 import type { NumberedRecord } from '../../client/parse-ahead.ts';
@@ -48,7 +48,14 @@ export class LineWriter {
     const isRoundRobin = partitioner.endsWith('RoundRobinPartitioner');
     this.#session = session;
     this.#options = options;
-    this.#producer = new Producer(session, { acks, isIdempotent, compression, partitioner: 'java', isStreaming: true });
+    this.#producer = new Producer(session, {
+      acks,
+      isIdempotent,
+      compression,
+      partitioner: 'java',
+      isStreaming: true,
+      omitsPositions: true,
+    });
     this.#ignoresKeys =
       choiceOf(settings, 'partitioner.ignore.keys', ['false', 'true']) === 'true' || partitioner !== PARTITIONERS[0];
     this.#lingerMs = countOf(settings, 'linger.ms', 0);
@@ -110,8 +117,9 @@ export class LineWriter {
       records: lines.map(({ record }) => record),
       nameOf: (index: number) => `line ${lines[index]!.number}`,
     };
+    let write: PreparedWrite;
     try {
-      await this.#producer.check([input]);
+      write = await this.#producer.prepare([input]);
     } catch (error) {
       if (!(error instanceof TestkitError && error.code === 'OTTLA_INVALID_ARGUMENT')) throw error;
       if (lines.length === 1) return onRefused(error);
@@ -120,6 +128,6 @@ export class LineWriter {
       await this.#send(lines.slice(0, half));
       return this.#send(lines.slice(half));
     }
-    await this.#producer.send(input);
+    await write();
   }
 }

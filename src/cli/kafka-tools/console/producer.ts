@@ -6,7 +6,7 @@ import type { SchemaType } from '../../../toolkit/public/schemas.ts';
 import { asUtf8 } from '../../client/input-encoding.ts';
 import { interruptibly } from '../../client/interruption.ts';
 import { type PieceParser, parseAhead } from '../../client/parse-ahead.ts';
-import { untilEndKey } from '../../client/typed-input.ts';
+import { chunksOf } from '../../client/standard-input.ts';
 import { withException } from '../exceptions.ts';
 import { FORMATS, registrySession, typeOfClass } from '../schemas/registry.ts';
 import { SCHEMA_READER_PROPERTIES, schemaEncoder } from '../schemas/schema-reader.ts';
@@ -39,7 +39,7 @@ const TUNING_FLAGS = Object.keys(TUNINGS_BY_FLAG);
 
 const LINE_READER_CLASS = /^(org\.apache\.)?kafka\.tools\.(ConsoleProducer\$)?LineMessageReader$/;
 
-type Parser = PieceParser<string>;
+type Parser = PieceParser<Buffer>;
 
 export const kafkaConsoleProducer = (defaultType?: SchemaType): Tool => ({
   summary: `Writes each line of standard input to a topic${defaultType ? `, encoded with ${FORMATS[defaultType].title}` : ''}.`,
@@ -124,7 +124,7 @@ async function writeInput(
   { parse, writer }: { parse: Parser; writer: LineWriter },
   interrupted: AbortSignal,
 ): Promise<void> {
-  const chunks = parseAhead(linesOf(asUtf8(untilEndKey(stdin, stdin))), parse);
+  const chunks = parseAhead(linesOf(asUtf8(chunksOf(stdin))), parse);
   try {
     for (;;) {
       if (stdin.isTTY === true && output.isTerminal) await output.print('>');

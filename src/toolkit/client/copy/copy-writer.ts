@@ -73,7 +73,8 @@ export class CopyWriter {
     if (this.#preview === undefined) {
       const kind = `${compression} ${partitioner}`;
       const producer =
-        this.#producers.get(kind) ?? new Producer(session, { compression, partitioner, isStreaming: true });
+        this.#producers.get(kind) ??
+        new Producer(session, { compression, partitioner, isStreaming: true, omitsPositions: true });
       this.#producers.set(kind, producer);
       await producer.send({ topic: to, records: copies, nameOf });
     } else {

@@ -52,6 +52,7 @@ export function* planBatches(
   const partitionCount = topic.metadata.partitions.length;
   const batchBytes = Math.min(topic.batchBytesMax ?? CAUTIOUS_BATCH_BYTES, BATCH_BYTES);
   const plan = new Map<number, PlannedBatch[]>();
+  const openBatches = new Array<PlannedBatch | undefined>(partitionCount);
   for (let index = 0; index < records.length; index++) {
     const record = records[index]!;
     const partition =
@@ -70,13 +71,13 @@ export function* planBatches(
     if (plainBytes > (topic.batchBytesMax ?? plainBytes))
       yield* assertFitsCompressed(topic, { record, index, plainBytes }, options);
     const bytes = withLength(PREFIX_BYTES.max + contentBytes);
-    const batches = plan.get(partition) ?? [];
-    if (batches.length === 0) plan.set(partition, batches);
     const headerCount = record.headers.length;
-    let batch = batches.at(-1);
+    let batch = openBatches[partition];
     if (batch === undefined || batch.bytes + bytes > batchBytes || batch.headerCount + headerCount > BATCH_HEADERS) {
       batch = { indexes: [], bytes: RECORD_BATCH_OVERHEAD, headerCount: 0 };
-      batches.push(batch);
+      openBatches[partition] = batch;
+      if (!plan.has(partition)) plan.set(partition, []);
+      plan.get(partition)!.push(batch);
     }
     batch.indexes.push(index);
     batch.bytes += bytes;
@@ -86,9 +87,9 @@ export function* planBatches(
   return plan;
 }
 
-export function recordInput({ key, value, headers, timestamp }: EncodedRecord, nowMs: number): RecordInput {
+export function recordInput({ key, value, headers, timestamp }: EncodedRecord): RecordInput {
   const named = headers.length === 0 ? undefined : headers.map(([name, item]) => ({ key: name, value: item }));
-  return { key, value, timestamp: timestamp ?? nowMs, headers: named };
+  return { key, value, timestamp, headers: named };
 }
 
 /** The size of an uncompressed batch that has only this record. */
@@ -147,7 +148,7 @@ function* assertFitsCompressed(
   let bytes = plainBytes;
   if (compression !== 'none') {
     yield;
-    bytes = (yield* compressedBatch(buildBatch({ nowMs: 0, records: [recordInput(record, 0)] }), compression)).length;
+    bytes = (yield* compressedBatch(buildBatch({ nowMs: 0, records: [recordInput(record)] }), compression)).length;
   }
   if (batchBytesMax !== null && bytes > batchBytesMax) {
     const size = compression === 'none' ? `${bytes} bytes` : `${bytes} bytes with ${compression}`;
@@ -163,6 +164,7 @@ function refusal(record: string, problem: string, kafkaError: string): TestkitEr
 /** The encoded size of a record's key, value and headers. */
 function contentSize({ key, value, headers }: EncodedRecord): number {
   let bytes = withLength(key?.length ?? 0) + withLength(value?.length ?? 0) + varintSize(headers.length);
+  if (headers.length === 0) return bytes;
   for (const [name, item] of headers) bytes += withLength(Buffer.byteLength(name)) + withLength(item?.length ?? 0);
   return bytes;
 }

@@ -107,10 +107,13 @@ export function murmur2(bytes: Buffer): number {
   const tailStart = bytes.length - tailLength;
   let hash = SEED ^ bytes.length;
   for (let position = 0; position < tailStart; position += 4) {
-    const word = Math.imul(bytes.readInt32LE(position), MULTIPLIER);
+    // This is several times faster than `readInt32LE`, which checks its argument.
+    const low = bytes[position]! | (bytes[position + 1]! << 8);
+    const word = Math.imul(low | (bytes[position + 2]! << 16) | (bytes[position + 3]! << 24), MULTIPLIER);
     hash = Math.imul(hash, MULTIPLIER) ^ Math.imul(word ^ (word >>> 24), MULTIPLIER);
   }
-  if (tailLength > 0) hash = Math.imul(hash ^ bytes.readUIntLE(tailStart, tailLength), MULTIPLIER);
+  for (let index = 0; index < tailLength; index++) hash ^= bytes[tailStart + index]! << (8 * index);
+  if (tailLength > 0) hash = Math.imul(hash, MULTIPLIER);
   hash = Math.imul(hash ^ (hash >>> 13), MULTIPLIER);
   return hash ^ (hash >>> 15);
 }

@@ -44,7 +44,12 @@ export interface WriteOptions {
   readonly isIdempotent?: boolean;
   /** The writes are parts of one long input, so they share their lookups of a topic for a short time. */
   readonly isStreaming?: boolean;
+  /** A write resolves with no positions, which saves an object for each record. */
+  readonly omitsPositions?: boolean;
 }
+
+/** Writes records that have been checked, and resolves with their positions. It may be called once. */
+export type PreparedWrite = () => Promise<RecordPosition[][]>;
 
 /** The batches that one partition has yet to acknowledge. */
 interface Queue {
@@ -53,7 +58,7 @@ interface Queue {
   readonly partition: number;
   readonly batchBytesMax: number | null;
   readonly batches: PlannedBatch[];
-  /** The positions of all of the topic's records, by their index in the input. */
+  /** The positions of all of the topic's records, by their index in the input, unless they are omitted. */
   readonly positions: RecordPosition[];
   leaderId: number;
   sequence: number;
@@ -101,6 +106,7 @@ export class Producer {
   readonly #acks: number;
   readonly #isIdempotent: boolean;
   readonly #isStreaming: boolean;
+  readonly #omitsPositions: boolean;
   #recent: { readonly names: string; readonly topics: TargetTopic[]; readonly expiryMs: number } | null = null;
 
   constructor(session: ClientSession, options: WriteOptions = {}) {
@@ -108,6 +114,7 @@ export class Producer {
     this.#acks = acks;
     this.#isIdempotent = isIdempotent;
     this.#isStreaming = options.isStreaming === true;
+    this.#omitsPositions = options.omitsPositions === true;
     this.#session = session;
     this.#compression = compression;
     this.#spreads = spread || partitioner === 'random';
@@ -121,11 +128,23 @@ export class Producer {
 
   /** Writes to several distinct topics with shared requests. Every record is checked before the first is written. */
   async sendAll(inputs: readonly TopicRecords[]): Promise<RecordPosition[][]> {
-    const { clock } = this.#session;
+    return (await this.prepare(inputs))();
+  }
+
+  /** Rejects for a record that its topic does not accept, and writes nothing. */
+  async prepare(inputs: readonly TopicRecords[]): Promise<PreparedWrite> {
     const budget = timeSlices(this.#session);
-    const positions = inputs.map(({ records }) => new Array<RecordPosition>(records.length));
-    let queues = await this.#plan(inputs, positions, budget);
-    if (queues.length === 0) return positions;
+    const positions = inputs.map(({ records }) => new Array<RecordPosition>(this.#omitsPositions ? 0 : records.length));
+    const queues = await this.#plan(inputs, positions, budget);
+    return async () => {
+      if (queues.length > 0) await this.#write(inputs, queues, budget);
+      return positions;
+    };
+  }
+
+  async #write(inputs: readonly TopicRecords[], planned: Queue[], budget: SliceBudget): Promise<void> {
+    const { clock } = this.#session;
+    let queues = planned;
     const identity = this.#isIdempotent ? (this.#idle.take() ?? (await this.#newIdentity(inputs))) : NO_IDENTITY;
     const write = { budget, identity, nowMs: clock.nowMs(), acknowledged: 0 };
     try {
@@ -146,12 +165,6 @@ export class Producer {
     if (write.acknowledged < STREAMING_RECORDS_MIN) this.#recent = null;
     // A failed write may still have requests in flight, so its ID is not reused.
     if (this.#isIdempotent) this.#idle.release(identity);
-    return positions;
-  }
-
-  /** Rejects as `sendAll` would for a record that its topic does not accept, but writes nothing. */
-  async check(inputs: readonly TopicRecords[]): Promise<void> {
-    await this.#plan(inputs, [], timeSlices(this.#session));
   }
 
   /** Returns the topics as the next write sees them. */
@@ -193,7 +206,7 @@ export class Producer {
           batches,
           leaderId,
           sequence: 0,
-          positions: positions[index] ?? [],
+          positions: positions[index]!,
         });
       }
     }
@@ -256,7 +269,7 @@ export class Producer {
   }
 
   *#build(queue: Queue, { identity, nowMs }: Write): Steps<Buffer> {
-    const records = queue.batches[0]!.indexes.map((index) => recordInput(queue.input.records[index]!, nowMs));
+    const records = queue.batches[0]!.indexes.map((index) => recordInput(queue.input.records[index]!));
     const baseSequence = this.#isIdempotent ? queue.sequence : NO_SEQUENCE;
     queue.sequence = incrementSequence(queue.sequence, records.length);
     const plain = buildBatch({ ...identity, baseSequence, nowMs, records });
@@ -346,10 +359,11 @@ function failureOf(queue: Queue, result: PartitionResponse | undefined): Testkit
 function acknowledge(queue: Queue, { baseOffset, logAppendTimeMs }: PartitionResponse, write: Write): void {
   const { input, partition, positions } = queue;
   const { indexes } = queue.batches.shift()!;
+  write.acknowledged += indexes.length;
+  if (positions.length === 0) return;
   let offset = baseOffset;
   for (const index of indexes) {
     const timestamp = logAppendTimeMs === -1 ? (input.records[index]!.timestamp ?? write.nowMs) : logAppendTimeMs;
     positions[index] = { topic: input.topic, partition, offset: offset++, timestamp: Number(timestamp) };
   }
-  write.acknowledged += indexes.length;
 }

@@ -47,7 +47,7 @@ export function carriedId(
   field: RecordField,
   record: Pick<RecordData, RecordField> & { readonly headers: RecordData['rawHeaders'] },
 ): number | null {
-  const bytes = record[field];
+  const bytes = field === 'key' ? record.key : record.value;
   if (bytes === null || (field === 'key' && bytes.length === 8)) return null;
   const framed = framedPayload(field, bytes, record.headers);
   return typeof framed !== 'string' && typeof framed?.schema === 'number' ? framed.schema : null;

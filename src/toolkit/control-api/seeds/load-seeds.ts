@@ -74,7 +74,7 @@ export async function loadSeeds(session: ClientSession, seeding: Seeding): Promi
   if (inputs.length === 0) return;
   const producer = new Producer(session);
   if (journal !== null) {
-    await producer.check(inputs);
+    await producer.prepare(inputs);
     journal.write(entries);
   }
   await producer.sendAll(inputs);

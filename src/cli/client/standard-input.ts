@@ -1,0 +1,34 @@
+/** Reads standard input, which may be typed, piped or a file. */
+import { fstatSync, readSync } from 'node:fs';
+
+const CHUNK_BYTES = 64 * 1024;
+const CTRL_D = 0x04;
+const CTRL_Z = 0x1a;
+
+export function endOfInputKeys(): string {
+  return process.platform === 'win32' ? 'Ctrl-Z and then Enter' : 'Ctrl-D';
+}
+
+export function chunksOf(stdin: AsyncIterable<Buffer> & { isTTY?: boolean; fd?: number }): AsyncIterable<Buffer> {
+  if (process.platform === 'win32' && stdin.isTTY === true) return chunksBeforeEndKey(stdin);
+  return stdin.fd !== undefined && fstatSync(stdin.fd).isFile() ? fileChunks(stdin.fd) : stdin;
+}
+
+/** A file never waits for its writer. Through the thread pool, a read would take longer than parsing its chunk. */
+async function* fileChunks(descriptor: number): AsyncGenerator<Buffer> {
+  for (;;) {
+    const chunk = Buffer.allocUnsafe(CHUNK_BYTES);
+    const size = readSync(descriptor, chunk);
+    if (size === 0) return;
+    yield chunk.subarray(0, size);
+  }
+}
+
+/** Node.js passes the keys that end input on a Windows console as text, after Enter (nodejs/node#61397). */
+async function* chunksBeforeEndKey(chunks: AsyncIterable<Buffer>): AsyncGenerator<Buffer> {
+  for await (const chunk of chunks) {
+    const end = chunk.findIndex((byte) => byte === CTRL_Z || byte === CTRL_D);
+    if (end !== 0) yield end < 0 ? chunk : chunk.subarray(0, end);
+    if (end >= 0) return;
+  }
+}
