@@ -110,7 +110,8 @@ export class RecordEncoder {
 
   #jsonToEncode(record: EncodedRecord, schema: FieldSchema, place: string): Buffer | null {
     if (schema.isNamed) return jsonForNamed(record, schema.field, place);
-    return jsonForTopic(record, schema, this.#writer.keepsText === true);
+    // Text that stayed as it is would expose what the schema encrypts.
+    return jsonForTopic(record, schema, this.#writer.keepsText === true && schema.stored.encryptionRule === undefined);
   }
 
   #checkUnencoded(record: EncodedRecord, field: RecordField, place: string): void {

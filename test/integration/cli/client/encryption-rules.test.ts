@@ -27,6 +27,8 @@ test.each([
   const id = await register(topic, ruleSet);
   for (const valueSchema of [`${topic}-value`, id])
     await expect(broker.produce(topic, records, { valueSchema })).rejects.toThrow(REFUSAL);
+  for (const value of [records[0].value, JSON.stringify(records[0].value)])
+    await expect(broker.produce(topic, [{ value }])).rejects.toThrow(REFUSAL);
 
   const cli = clientCli('--bootstrap', broker.bootstrapServers);
   const { exitCode, stderr } = await cli(`produce ${topic} {"card":"4111"} --value-schema ${topic}-value`);
