@@ -11,8 +11,8 @@ export interface NumberedRecord {
 /** Returns null for a piece that holds no record. */
 export type PieceParser<Piece> = (piece: Piece, number: number) => EncodedRecord | null | Promise<EncodedRecord | null>;
 
-/** A chunk of a file or a pipe has up to 64 KiB, so these fill about one batch. */
-const CHUNKS_AHEAD = 15;
+/** A chunk of a file or a pipe has up to 64 KiB, so the records of these usually fit into one batch. */
+const CHUNKS_AHEAD = 12;
 
 /**
  * Each result has all records that have been parsed since the previous one. A failure is thrown after the records that

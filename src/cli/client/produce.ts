@@ -8,6 +8,7 @@ import { Producer } from '../../toolkit/client/records/producer.ts';
 import { afterLookups } from '../../toolkit/client/schemas/registered-messages.ts';
 import { hasSchema } from '../../toolkit/control-api/seeds/seed.ts';
 import { TestkitError } from '../../toolkit/public/errors.ts';
+import type { RecordPosition } from '../../toolkit/public/records.ts';
 import { compressionTypes } from '../../wire/records/record-batch.ts';
 import { addExamples, addRegistryFlag, type Select } from './client-command.ts';
 import type { Context } from './context.ts';
@@ -187,8 +188,7 @@ async function writeAll(
       written += records.length;
 
       await warnOfExpiry(records, nameOf);
-      // The name of a topic has nothing that a terminal acts on.
-      if (output.isJson) await output.print(`${positions.map((each) => JSON.stringify(each)).join('\n')}\n`);
+      if (output.isJson) await output.print(positions.map(positionLine).join(''));
       if (values.length === 0 && context.input().isTTY !== true) output.progress(`Wrote ${counted(written, 'record')}`);
     }
   } catch (error) {
@@ -199,6 +199,11 @@ async function writeAll(
   }
 
   if (!output.isJson) await output.done(null, `Wrote ${counted(written, 'record')} to ${quoted(topic)}.`);
+}
+
+/** This is faster than JSON.stringify. The name of a topic needs no escapes, and has nothing that a terminal acts on. */
+function positionLine({ topic, partition, offset, timestamp }: RecordPosition): string {
+  return `{"topic":"${topic}","partition":${partition},"offset":${offset},"timestamp":${timestamp}}\n`;
 }
 
 const numbered = (unit: string) => (number: number) => `${unit} ${number}`;

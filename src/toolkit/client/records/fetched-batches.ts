@@ -50,6 +50,8 @@ export interface BatchRecord extends RecordData {
   readonly leaderEpoch?: number;
 }
 
+type RecordDraft = { -readonly [Field in keyof BatchRecord]: BatchRecord[Field] };
+
 export interface BatchSource {
   readonly topic: string;
   readonly partition: number;
@@ -117,10 +119,13 @@ export class BatchDecoder {
       }
       const { offset, timestamp, key, value, headers } = step.value;
       const rawHeaders = headers.length === 0 ? NO_HEADERS : headers.map((item) => [item.key, item.value] as const);
-      let record: BatchRecord = { topic, partition, offset, timestamp: Number(timestamp), key, value, rawHeaders };
-      if (typeof timestamp === 'bigint') record = { ...record, exactTimestamp: timestamp };
-      if (transaction !== undefined) record = { ...record, transaction };
-      if (describesBatches === true) record = { ...record, timestampType, leaderEpoch };
+      const record: RecordDraft = { topic, partition, offset, timestamp: Number(timestamp), key, value, rawHeaders };
+      if (typeof timestamp === 'bigint') record.exactTimestamp = timestamp;
+      if (transaction !== undefined) record.transaction = transaction;
+      if (describesBatches === true) {
+        record.timestampType = timestampType;
+        record.leaderEpoch = leaderEpoch;
+      }
       records.push(record);
       bytes += loadedSize(step.value);
       // The offset deltas of an uncompressed batch need not increase.

@@ -25,6 +25,7 @@ import { quoted } from '../../../base/phrases.ts';
 import { printable } from '../../../base/printable.ts';
 import { CHEAP_ITEMS_PER_STEP, runToCompletion, type Steps } from '../../../base/steps.ts';
 import {
+  BACKSLASH,
   bytesOfBase64,
   bytesOfLiteral,
   hasLineBreak,
@@ -66,6 +67,7 @@ const SCHEMA_BYTES_MAX = 64 * 1024;
 const CONTENT_FIELDS = ['key', 'value', 'headers', 'partition', 'timestamp', 'keyBase64', 'valueBase64'];
 const ORIGIN_FIELDS = ['topic', 'offset', 'transaction'];
 const COMMON_FIELDS = [...CONTENT_FIELDS, ...ORIGIN_FIELDS];
+const PLAIN_FIELDS = new Set(COMMON_FIELDS.filter((name) => !name.endsWith('Base64')));
 /** The fields that accompany a key or a value. */
 const NAMES = {
   key: { base64: 'keyBase64', decoded: 'decodedKey', decodedJson: 'decodedKeyJson', schema: 'keySchema' },
@@ -167,11 +169,14 @@ class RecordParser {
     const { fields, headers } = yield* this.#record();
     const isKcat = fields.has('payload') && fields.has('offset') && !hasValue(fields);
     const decodedByKcat = isKcat ? renameKcatFields(fields) : [];
-    this.#assertKnown(fields);
+    const isPlain = !isKcat && hasOnlyPlainFields(fields);
+    if (!isPlain) this.#assertKnown(fields);
     const transaction = transactionOf(fields);
     if (transaction !== null) throw this.#invalid(uncommittedProblem(transaction));
-    const [key, keyInput] = yield* this.#given(fields, 'key', decodedByKcat);
-    const [value, valueInput] = yield* this.#given(fields, 'value', decodedByKcat);
+    const [key, keyInput] =
+      (isPlain && asItIs(fields.get('key'))) || (yield* this.#given(fields, 'key', decodedByKcat));
+    const [value, valueInput] =
+      (isPlain && asItIs(fields.get('value'))) || (yield* this.#given(fields, 'value', decodedByKcat));
     if (value === null && !hasValue(fields)) throw this.#invalid('"value" is required. Use null for a tombstone.');
     const partition = fields.has('offset') && !keepsPartition ? NULL : (fields.get('partition') ?? NULL);
     const timestamp = fields.get('timestamp') ?? NULL;
@@ -307,7 +312,7 @@ class RecordParser {
     if (source === undefined || bytes === null) return [bytes];
     if (decodedByKcat.includes(name))
       return given({ form: 'decoded', json: source, needsSchema: 'was decoded by kcat.' });
-    return given(source[0] === QUOTE ? { form: 'text', json: source } : STRUCTURED);
+    return given(inputOf(source));
   }
 
   #assertKnown(fields: Fields): void {
@@ -403,6 +408,22 @@ function hasValue(fields: Fields): boolean {
 /** No other JSON value begins with this letter. */
 function isNull(source: Buffer): boolean {
   return source[0] === NULL[0];
+}
+
+function hasOnlyPlainFields(fields: Fields): boolean {
+  for (const name of fields.keys()) if (!PLAIN_FIELDS.has(name)) return false;
+  return true;
+}
+
+/** Returns null if a key or value needs a conversion. Most need none, and so are spared its generators. */
+function asItIs(source: Buffer = NULL): [Buffer | null, Input?] | null {
+  if (isNull(source)) return [null];
+  if (source[0] === QUOTE) return source.includes(BACKSLASH) ? null : [source.subarray(1, -1), inputOf(source)];
+  return hasLineBreak(source) ? null : [source, inputOf(source)];
+}
+
+function inputOf(source: Buffer): Input {
+  return source[0] === QUOTE ? { form: 'text', json: source } : STRUCTURED;
 }
 
 function* bytesOf(source: Buffer): Steps<Buffer | null> {
