@@ -12,6 +12,7 @@ import { partitionName } from './phrases.ts';
 /** The special timestamps of ListOffsets. */
 export const EARLIEST = -2;
 export const LATEST = -1;
+export const MAX_TIMESTAMP = -3;
 /** The first version with each later special timestamp. An older broker would search for it as a time. */
 const FIRST_VERSIONS: Readonly<Record<number, number>> = { [-3]: 7, [-4]: 8, [-5]: 9, [-6]: 11 };
 const CONSUMER_REPLICA_ID = -1;
@@ -60,7 +61,7 @@ export async function sendListOffsets(
   leader: number,
   partitions: readonly LocatedPartition[],
   { timestamp, isolation, ...sendOptions }: OffsetQuery,
-): Promise<{ located: LocatedPartition; errorCode: number; offset: number }[]> {
+): Promise<{ located: LocatedPartition; errorCode: number; offset: number; timestamp: number }[]> {
   const byTopic = groupedBy(partitions, ({ topic }) => topic);
   const topics = [...byTopic].map(([name, ofTopic]) => ({
     name,
@@ -79,9 +80,9 @@ export async function sendListOffsets(
   );
   return body.topics.flatMap(({ name, partitions: results }) => {
     const requested = new Map(byTopic.get(name)?.map((each) => [each.partition, each]));
-    return results.flatMap(({ partitionIndex, errorCode, offset }) => {
+    return results.flatMap(({ partitionIndex, errorCode, offset, timestamp: found }) => {
       const located = requested.get(partitionIndex);
-      return located === undefined ? [] : { located, errorCode, offset };
+      return located === undefined ? [] : { located, errorCode, offset, timestamp: Number(found) };
     });
   });
 }

@@ -16,12 +16,15 @@ import { batchesOf } from '../records/fetched-batches.ts';
 import { withPackageFailure } from '../request-errors.ts';
 import { BackwardScan } from './backward-scan.ts';
 import { ForwardScan } from './forward-scan.ts';
+import { PageShares } from './page-shares.ts';
 import { RecordSearch, type SearchOptions } from './record-search.ts';
 import type { Scan, ScanRange } from './scan.ts';
 import type { TopicLog } from './topic-log.ts';
 
 export interface ScanOptions extends Pick<PageOptions, 'search' | 'filter' | 'columns' | 'decode' | 'order' | 'limit'> {
   readonly isInTimeRange?: SearchOptions['isInTimeRange'];
+  /** Reserves rows for the partitions that old timestamps would hide. It is for newest-first pages. */
+  readonly hasShares?: boolean;
   /**
    * Receives each record in order, and returns the size of the result so far. `scanBytes` is the memory that the scans
    * hold meanwhile.
@@ -55,7 +58,7 @@ const FIRST_FETCH_PARTITIONS = 64;
 export async function scanPartitions(
   log: TopicLog,
   ranges: readonly ScanRange[],
-  { isInTimeRange, onRecord, ...options }: ScanOptions,
+  { isInTimeRange, hasShares = false, onRecord, ...options }: ScanOptions,
 ): Promise<ScanResult> {
   const { search: text = '', filter, columns = [], decode = false, order, limit = LIMIT_DEFAULT } = options;
   const { clock, onResultBytes } = log.session;
@@ -63,6 +66,7 @@ export async function scanPartitions(
   const kind = text === '' && filter === undefined ? 'page' : 'search';
   const matcher = new RecordMatcher(log.session, { search: text, filter, decode, decoder });
   const direction = order === 'oldest' ? -1 : 1;
+  const shares = hasShares ? await PageShares.of(log, ranges, limit) : null;
   const deadlineMs = clock.monotonicMs() + TIME_LIMITS_MS[kind];
   // Every call repeats its lookups, so a slow registry would otherwise leave no time for the records.
   const lateMs = (): number => clock.monotonicMs() - decoder.lookupMs - deadlineMs;
@@ -92,8 +96,9 @@ export async function scanPartitions(
   let hasMoved = false;
   while (count < limit && resultBytes < RESULT_BYTES_MAX) {
     if (budget.isSpent()) await budget.nextIteration();
-    const scan = nextOf(scans, direction);
-    if (scan === undefined) break;
+    const next = nextOf(scans, direction);
+    if (next === undefined) break;
+    const scan = nextOf(shares?.claimants(scans, next, limit - count) ?? [], direction) ?? next;
     const { offset } = scan;
     if (scan.hasRecord) {
       // Decoding a record may take long, whatever its size.
@@ -101,6 +106,7 @@ export async function scanPartitions(
       const record = scan.take();
       const decoded = decode ? await runTimeSliced(decoder.shownSteps(record), budget) : null;
       resultBytes = await onRecord(decoded === null ? record : { ...record, ...decoded }, heldBytes);
+      shares?.countRow(scan);
       count++;
     } else {
       // However slow the broker is, a call moves the cursor, so that a sequence of calls ends.

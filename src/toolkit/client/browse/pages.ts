@@ -178,7 +178,12 @@ async function readPage(
     boundMs === undefined
       ? undefined
       : (timestamp: number) => (isForward ? timestamp >= boundMs : timestamp <= boundMs);
-  const { scans, ...failures } = await scanPartitions(log, unread, { ...options, isInTimeRange, onRecord });
+  const { scans, ...failures } = await scanPartitions(log, unread, {
+    ...options,
+    isInTimeRange,
+    hasShares: !isForward && boundMs === undefined,
+    onRecord,
+  });
   for (const scan of scans) places.set(scan.partition, scan.remaining === 0 && !isForward ? AT_ZERO : placeAfter(scan));
 
   const remaining = sum(scans.map((scan) => (scan.isUnavailable ? 0 : scan.remaining)));

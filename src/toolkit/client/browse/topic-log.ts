@@ -11,7 +11,16 @@ import { timeSlices } from '../../../base/time-slices.ts';
 import { errorCode, errorName } from '../../../wire/errors.ts';
 import { describeProducersRequest, describeProducersResponse } from '../../../wire/schema/describe-producers.ts';
 import { TestkitError } from '../../public/errors.ts';
-import { EARLIEST, LATEST, type LocatedPartition, type LogRange, partitionsOf } from '../admin/log-offsets.ts';
+import {
+  EARLIEST,
+  LATEST,
+  type LocatedPartition,
+  type LogRange,
+  MAX_TIMESTAMP,
+  partitionsOf,
+  sendListOffsets,
+} from '../admin/log-offsets.ts';
+import { nullIfFailed } from '../batches.ts';
 import type { ClientSession } from '../client-session.ts';
 import type { TopicMetadata } from '../cluster-client.ts';
 import { type FetchedPartition, type Isolation, readError, sendFetch } from '../records/partition-requests.ts';
@@ -30,6 +39,12 @@ export interface FetchLimits {
   /** The limit for each partition. The first batch of a response is complete even if it is larger. */
   readonly maxBytes: number;
   readonly isolation?: Isolation;
+}
+
+/** The record with the latest timestamp of a partition. */
+export interface Peak {
+  readonly offset: number;
+  readonly timestamp: number;
 }
 
 export class TopicLog {
@@ -92,6 +107,17 @@ export class TopicLog {
       for (const leader of unreachable) this.#unreachable.add(leader);
     } while (missing().length > 0 && (await this.#prepareRetry()));
     return found;
+  }
+
+  /** The peaks only improve the order of a page, so a partition whose lookup fails is omitted. */
+  async peaks(partitions: readonly number[]): Promise<Map<number, Peak>> {
+    const query = { timestamp: MAX_TIMESTAMP, isolation: 'read_uncommitted', timeoutMs: LEADER_TIMEOUT_MS } as const;
+    const located = partitions.map((partition) => this.#located[partition]!);
+    const requests = [...groupedBy(located, ({ partition }) => this.#leaderOf(partition))].map(([leader, led]) =>
+      leader === null ? null : sendListOffsets(this.session.client, leader, led, query).catch(nullIfFailed),
+    );
+    const found = (await Promise.all(requests)).flatMap((results) => results ?? []);
+    return new Map(found.filter(({ errorCode }) => errorCode === 0).map((peak) => [peak.located.partition, peak]));
   }
 
   /** Fetches from one partition. The result has no error, or else OFFSET_OUT_OF_RANGE. */

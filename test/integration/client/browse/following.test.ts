@@ -99,3 +99,22 @@ it('has the newest records of a partition on the first page, although its last o
   const page = await run('browseRecords', { topic: 'late', limit: 50 });
   expect(valuesOf(page.records).slice(0, 5)).toEqual(['599', 'old', '598', '597', '596']);
 });
+
+it.for([20, 500])(
+  'gives each partition a share of every page, although one ends with %i older records',
+  async (count) => {
+    const topic = `replayed-${count}`;
+    await kafka.createTopic(topic, { partitions: 3 });
+    const startMs = Date.now() - 1000;
+    await kafka.produce(topic, [
+      ...Array.from({ length: 600 }, (_, id) => ({ value: id, partition: id % 3, timestamp: startMs + id })),
+      ...Array(count).fill({ value: 'old', partition: 1, timestamp: startMs - 3_600_000 }),
+    ]);
+    const first = await run('browseRecords', { topic, limit: 50 });
+    const second = await run('browseRecords', { topic, limit: 50, cursor: first.cursor! });
+    for (const { records } of [first, second]) {
+      const counts = [0, 1, 2].map((partition) => records.filter((each) => each.partition === partition).length);
+      expect(Math.min(...counts)).toBeGreaterThanOrEqual(5);
+    }
+  },
+);
