@@ -61,8 +61,13 @@ it('refuses names that can never match, and still removes such entries', async (
   const refused = [
     () => kafka.setUser('User:bob', { password: 'secret' }),
     () => kafka.setQuotas({ user: 'User:bob' }, { producer_byte_rate: 1000 }),
-    ...[{ topic: 'orders, secret' }, { topic: 'ord*' }, { principal: 'user:bob' }].map(
-      (change) => () => kafka.addAcls({ ...rule, ...change }),
+    ...[{ user: '*' }, { clientId: 'app*' }].map((entity) => () => kafka.setQuotas(entity, { producer_byte_rate: 1 })),
+    ...['orders, secret', 'ord*', '..'].flatMap((topic) => [
+      () => kafka.addAcls({ ...rule, topic }),
+      () => kafka.fault({ api: 'Produce', topic, disconnect: true }),
+    ]),
+    ...['user:bob', 'Users:bob', 'User:User:bob', 'User:'].map(
+      (principal) => () => kafka.addAcls({ ...rule, principal }),
     ),
   ];
   for (const add of refused) await expect(add()).rejects.toMatchObject({ code: 'OTTLA_INVALID_ARGUMENT' });
@@ -80,7 +85,19 @@ it('refuses names that can never match, and still removes such entries', async (
     admin.createAcls({ acl: [{ ...acl, principal: 'user:bob' }] }),
   );
   expect(await kafka.removeAcls(await kafka.acls())).toHaveLength(1);
-  await kafka.setQuotas({ user: 'User:bob' }, { producer_byte_rate: null });
+  await kafka.setQuotas({ user: 'User:bob', clientId: '*' }, { producer_byte_rate: null });
+});
+
+it('says that a failed write may have been stored, if one of its attempts timed out', async () => {
+  const kafka = await startTestkit('broker', { topics: [{ name: 'orders' }] });
+  const produce = async () => (await clientCli('--bootstrap', kafka.bootstrapServers)('produce orders once')).stderr;
+  await kafka.fault({ api: 'Produce', error: 'INVALID_RECORD' });
+  expect(await produce()).not.toContain('may have been stored');
+
+  await kafka.fault({ api: 'Produce', error: 'REQUEST_TIMED_OUT', when: 'after' });
+  await kafka.fault({ api: 'Produce', error: 'INVALID_RECORD' });
+  expect(await produce()).toMatch(/INVALID_RECORD.*may have been stored/s);
+  expect(await kafka.records('orders')).toHaveLength(1);
 });
 
 it("offers a command that prints a view's records", async () => {

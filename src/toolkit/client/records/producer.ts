@@ -69,6 +69,8 @@ interface Write {
   readonly budget: SliceBudget;
   readonly identity: ProducerIdentity;
   acknowledged: number;
+  /** The queues whose first batch a leader may have appended without acknowledging it. */
+  readonly inDoubt: Set<Queue>;
 }
 
 type PartitionResponse = ProduceResponse['responses'][number]['partitionResponses'][number];
@@ -82,6 +84,7 @@ const TARGET_AGE_MAX_MS = 500;
 /** After a smaller write the input is probably idle, and its source may change the topic before the next record. */
 const STREAMING_RECORDS_MIN = 100;
 const ACKS_ALL = -1;
+const ERRORS_AFTER_APPEND = ['REQUEST_TIMED_OUT', 'NOT_ENOUGH_REPLICAS_AFTER_APPEND'];
 const NO_IDENTITY: ProducerIdentity = { producerId: -1, producerEpoch: -1 };
 
 /** Writes records to a topic, and resolves with their positions in the order of the input. */
@@ -146,7 +149,7 @@ export class Producer {
     const { clock } = this.#session;
     let queues = planned;
     const identity = this.#isIdempotent ? (this.#idle.take() ?? (await this.#newIdentity(inputs))) : NO_IDENTITY;
-    const write = { budget, identity, nowMs: clock.nowMs(), acknowledged: 0 };
+    const write = { budget, identity, nowMs: clock.nowMs(), acknowledged: 0, inDoubt: new Set<Queue>() };
     try {
       while (queues.length > 0) {
         await this.#sendFirstBatches(queues, write);
@@ -154,10 +157,12 @@ export class Producer {
         if (queues.length > 0 && budget.isSpent()) await budget.nextIteration();
       }
     } catch (error) {
-      if (!(error instanceof TestkitError) || write.acknowledged === 0) throw error;
+      if (!(error instanceof TestkitError) || write.acknowledged + write.inDoubt.size === 0) throw error;
       const total = inputs.reduce((sum, { records }) => sum + records.length, 0);
-      const message = `${error.message} ${write.acknowledged} of the ${total} records were written.`;
-      throw new TestkitError(error.code, message, {
+      const sentences = [error.message];
+      if (write.acknowledged > 0) sentences.push(`${write.acknowledged} of the ${total} records were written.`);
+      if (write.inDoubt.size > 0) sentences.push('Unacknowledged records may have been stored all the same.');
+      throw new TestkitError(error.code, sentences.join(' '), {
         cause: error,
         ...(error.kafkaError && { kafkaError: error.kafkaError }),
       });
@@ -324,7 +329,9 @@ export class Producer {
     );
     return queues.flatMap((queue) => {
       const result = results.get(`${queue.input.topic} ${queue.partition}`);
+      if (ERRORS_AFTER_APPEND.includes(errorName(result?.errorCode ?? 0))) write.inDoubt.add(queue);
       if (result?.errorCode !== 0) return [failureOf(queue, result)];
+      write.inDoubt.delete(queue);
       pending.delete(queue);
       acknowledge(queue, result, write);
       return [];

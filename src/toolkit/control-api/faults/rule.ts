@@ -4,6 +4,7 @@ import { closestName, nearestName } from '../../../base/closest-name.ts';
 import { quoted } from '../../../base/phrases.ts';
 import { errors } from '../../../wire/errors.ts';
 import { integer } from '../../client/checked-input.ts';
+import { assertTopicName } from '../../client/topic-names.ts';
 import { WAIT_MAX_MS } from '../../client/wait-timeouts.ts';
 import { TestkitError } from '../../public/errors.ts';
 import type { FaultRule } from '../../public/faults.ts';
@@ -62,6 +63,7 @@ export function hasEffect({ error, disconnect, hold, delayMs = 0, disk }: FaultR
 
 /** Throws a TestkitError with the first problem of a rule that has passed the schema. */
 export function checkRule(rule: FaultRule, cluster: ClusterLinks): void {
+  if (rule.topic !== undefined) assertTopicName(rule.topic);
   const problem =
     (rule.disk === undefined ? (apiProblem(rule, cluster) ?? effectProblem(rule)) : diskProblem(rule)) ??
     nodeProblem(rule, cluster);

@@ -1,4 +1,5 @@
 import { quoted } from '../../../base/phrases.ts';
+import { topicNameProblem } from '../../../base/topic-name.ts';
 import { WILDCARD } from '../../../metadata/acl-binding.ts';
 import type { Acl } from '../../public/security.ts';
 
@@ -13,7 +14,8 @@ export function likelyMistake(acls: readonly Acl[]): string | null {
 /** Unlike `likelyMistake`, this accepts a comma in a name, and the types of principals that a custom authorizer may know. */
 export function certainMistake(acls: readonly Acl[]): string | null {
   for (const { principal, resourceType, resourceName: name, patternType } of acls) {
-    if (/^user:/i.test(principal) && !principal.startsWith('User:')) return notOfLogin(principal);
+    const isMisspelt = /^users?:/i.test(principal) && !/^User:(?!User:)./s.test(principal);
+    if (isMisspelt) return notOfLogin(principal);
     if (/,\s*User:/i.test(principal)) return notOfList(principal);
     if (principal.includes(WILDCARD) && !principal.endsWith(`:${WILDCARD}`) && !principal.includes('='))
       return `The * in ${quoted(principal)} is not a wildcard. Name each user, or use User:* for all users.`;
@@ -23,9 +25,12 @@ export function certainMistake(acls: readonly Acl[]): string | null {
     if (name.includes(WILDCARD)) {
       return `The * in ${quoted(name)} is not a wildcard. Use a literal * alone, or a prefix with --prefixed or patternType.`;
     }
-    if (resourceType === 'TOPIC' && /[^\w.-]/.test(name)) {
+    if (resourceType !== 'TOPIC') continue;
+    if (/[^\w.-]/.test(name)) {
       return `${quoted(name)} matches no topic, because a topic's name has only ASCII letters, digits and . _ -`;
     }
+    const problem = patternType === 'LITERAL' ? topicNameProblem(name) : null;
+    if (problem !== null) return problem;
   }
   return null;
 }

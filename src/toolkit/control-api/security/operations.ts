@@ -97,7 +97,10 @@ export const securityOperations = {
       }),
     async run(session, input) {
       // An existing entry must stay removable.
-      if (Object.values(input.quotas).some((limit) => limit !== null)) refusePrincipal(input.user);
+      if (Object.values(input.quotas).some((limit) => limit !== null)) {
+        for (const given of [input.user, input.clientId]) refuseWildcard(given);
+        refusePrincipal(input.user);
+      }
       await setQuotas(session, input, input.quotas);
       return null;
     },
@@ -117,6 +120,14 @@ async function expanded(
 function refusePrincipal(user = ''): void {
   const name = user.replace(/^user:/i, '');
   if (name !== user) throw invalid(`${quoted(user)} is a principal. Give only the user's name, ${quoted(name)}.`);
+}
+
+function refuseWildcard(name = ''): void {
+  // A certificate's name may have a wildcard, which is then part of the user's name.
+  if (!name.includes('*') || name.includes('=')) return;
+  throw invalid(
+    `The * in ${quoted(name)} is not a wildcard. Give a whole name, or ${DEFAULT_ENTITY} for all that have no quota.`,
+  );
 }
 
 function isInBroker(session: ClientSession): session is Session {
