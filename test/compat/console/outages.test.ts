@@ -19,10 +19,16 @@ describe.skipIf(browser.kind === 'missing')(suiteTitle('the console during an ou
   test('says on each page that there is no quorum', async () => {
     const cluster = await startTestkit('cluster', { topics: [{ name: 'orders', partitions: 3 }] });
     await cluster.seek('billing', { topic: 'orders', to: 'earliest' });
-    const page = await openConsole(cluster, '#/cluster?tab=partitions', { expectedErrors: /status of [45]\d\d/ });
-    await expectTexts(rowsOf(page, 'Partitions')).toHaveLength(3);
+    const options = { expectedErrors: /status of [45]\d\d/ };
+    const page = await openConsole(cluster, '#/cluster?tab=partitions', options);
+    const topic = await openConsole(cluster, '#/topics/orders?tab=partitions', options);
+    for (const each of [page, topic]) await expectTexts(rowsOf(each, 'Partitions')).toHaveLength(3);
     await Promise.all([cluster.kill(2), cluster.kill(3)]);
     await expectTexts(rowsOf(page, 'Partitions').locator('td:nth-child(6)')).toEqual(Array(3).fill('unknown'));
+    await field(page, 'Show').selectOption('problems');
+    await expectTexts(rowsOf(page, 'Partitions').locator('td:nth-child(6)')).toContain('unknown');
+    await expectTexts(rowsOf(topic, 'Partitions').locator('td:nth-child(5)')).toEqual(Array(3).fill('unknown'));
+    await topic.close();
     for (const view of ['cluster', '', 'topics', 'topics/orders', 'groups', 'groups/billing', 'schemas', 'clients']) {
       await page.evaluate(`location.hash = '#/${view}'`);
       await page.getByText('The cluster has no quorum').waitFor();
@@ -97,6 +103,30 @@ describe.skipIf(browser.kind === 'missing')(suiteTitle('the console during an ou
     for (const page of [record, schema]) await page.close();
   });
 
+  test('keeps an unfinished filter and a seek across a restart that deletes the group', async () => {
+    const first = await Broker.start({ port: 0, ephemeral: true, topics });
+    onTestFinished(() => first.stop());
+    await first.seek('billing', { topic: 'orders', to: 'earliest' });
+    const options = { expectedErrors: /net::ERR_|status of (404|503)/ };
+    const list = await openConsole(first, '#/topics/orders', options);
+    await field(list, 'Filter').fill('value.total >');
+    const group = await openConsole(first, '#/groups/billing', options);
+    await buttonOf(group, 'Seek').click();
+    await group.getByLabel('Position').selectOption('offset');
+    await group.getByRole('textbox', { name: 'Offset' }).fill('1');
+
+    await first.stop();
+    const second = await Broker.start({ port: Number(first.bootstrapServers.split(':')[1]), ephemeral: true, topics });
+    onTestFinished(() => second.stop());
+    for (const page of [list, group]) await page.getByText('The broker restarted').waitFor();
+    expect(await field(list, 'Filter').inputValue()).toBe('value.total >');
+    // The page has handled the first response when it polls again.
+    for (const _poll of [1, 2]) await group.waitForResponse('**/groups/billing');
+    await closeDialog(group, 'Seek');
+    expect((await second.group('billing')).partitions).toMatchObject([{ committedOffset: 1 }]);
+    for (const page of [list, group]) await page.close();
+  });
+
   test('shows the failure of a dialog that was closed, and says when an outcome is unknown', async () => {
     const kafka = await startTestkit('broker', {
       topics: [{ name: 'orders', configs: { 'cleanup.policy': 'compact' } }],
@@ -113,8 +143,13 @@ describe.skipIf(browser.kind === 'missing')(suiteTitle('the console during an ou
     await buttonOf(page, 'Produce').click();
     await dialog.getByRole('textbox', { name: 'Key', exact: true }).fill('key');
     await buttonOf(dialog, 'Produce').click();
-    await dialog.getByText('it is unknown whether this was done').waitFor();
+    await dialog.getByText('It is unknown whether this was done').waitFor();
     expect(await kafka.records('orders')).toHaveLength(1);
+
+    const json = { code: 'OTTLA_REQUEST_FAILED', message: 'Timed out.', kafkaError: 'REQUEST_TIMED_OUT' };
+    await page.route('**/records', (route) => route.fulfill({ status: 409, json }), { times: 1 });
+    await buttonOf(dialog, 'Produce').click();
+    await dialog.getByText('Timed out. It is unknown whether this was done').waitFor();
     await page.close();
   });
 

@@ -3,18 +3,16 @@ import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
 import type { PartitionState } from '../../public/cluster.ts';
 import { call } from '../shell/api.ts';
-import { broker } from '../shell/broker.ts';
 import { usePoll } from '../shell/polling.ts';
 import { setQuery, useRoute } from '../shell/route.ts';
-import { useStore } from '../shell/store.ts';
 import { CreateTopicDialog } from '../topics/create-topic-dialog.tsx';
 import { askToDeleteTopic } from '../topics/delete-topic.tsx';
 import { TOPIC_COLUMN } from '../topics/topic-column.tsx';
 import { plural } from '../ui/format.ts';
-import { Badge, Empty, Loaded } from '../ui/layout.tsx';
+import { Empty, Loaded } from '../ui/layout.tsx';
 import { PrincipalNote } from '../ui/principal-note.tsx';
 import { type Column, Table } from '../ui/table.tsx';
-import { healthOf, severityOf } from './partition-health.ts';
+import { healthCell, healthOf, severityOf } from './partition-health.tsx';
 
 export function LeadersTab(): JSX.Element {
   const { query } = useRoute();
@@ -22,9 +20,14 @@ export function LeadersTab(): JSX.Element {
   const [isCreating, setCreating] = useState(false);
   const polled = usePoll((signal) => call('listPartitions', {}, signal), { everyMs: 2000 });
 
-  // A problem of an internal topic stops groups or transactions, so it is always shown.
+  const isShown = (row: PartitionState): boolean => {
+    const health = healthOf(row);
+    // A problem of an internal topic stops groups or transactions, so it is always shown.
+    if (show === 'all' || health === 'no leader' || health === 'under-replicated') return true;
+    return !row.internal && (show !== 'problems' || health === 'unknown');
+  };
   const rows = (polled.data ?? [])
-    .filter((row) => healthOf(row) !== 'in sync' || show === 'all' || (show !== 'problems' && !row.internal))
+    .filter(isShown)
     .filter(({ topic, partition }) => `${topic}-${partition}`.toLowerCase().includes(search.trim().toLowerCase()))
     .sort((a, b) => severityOf(a) - severityOf(b) || Number(a.internal) - Number(b.internal));
 
@@ -92,7 +95,7 @@ function columnsFor(rows: readonly PartitionState[]): Column<PartitionState>[] {
     { title: 'Leader', isNumeric: true, sortBy: ({ leader }) => leader ?? -1, cell: ({ leader }) => leader ?? '–' },
     { title: 'Replicas', isMinor: true, cell: ({ replicas }) => replicas.join(', ') },
     { title: 'ISR', cell: ({ isr }) => isr.join(', ') || '–' },
-    { title: 'State', sortBy: severityOf, cell: (row) => <State row={row} /> },
+    { title: 'State', sortBy: severityOf, cell: healthCell },
     {
       title: '',
       isMinor: true,
@@ -110,11 +113,4 @@ function columnsFor(rows: readonly PartitionState[]): Column<PartitionState>[] {
         ),
     },
   ];
-}
-
-function State({ row }: { row: PartitionState }): JSX.Element {
-  const health = healthOf(row);
-  if (useStore(broker)?.hasQuorum === false) return <Badge tone="warn">unknown</Badge>;
-  if (health === 'in sync') return <span class="muted">{health}</span>;
-  return <Badge tone={health === 'no leader' ? 'bad' : 'warn'}>{health}</Badge>;
 }

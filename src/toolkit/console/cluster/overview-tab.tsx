@@ -9,7 +9,7 @@ import { Badge, ErrorNotice, Section, Stats } from '../ui/layout.tsx';
 import { type Column, Table } from '../ui/table.tsx';
 import { Text } from '../ui/text.tsx';
 import { BrokerActions, RecoverButton } from './broker-actions.tsx';
-import { type Health, healthOf } from './partition-health.ts';
+import { type Health, healthOf } from './partition-health.tsx';
 import { type Reading, rateBetween } from './traffic.ts';
 
 const STATE_TONES = { running: 'good', unreachable: 'warn', paused: 'warn', isolated: 'warn', down: 'bad' } as const;

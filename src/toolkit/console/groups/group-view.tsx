@@ -10,6 +10,7 @@ import { usePoll } from '../shell/polling.ts';
 import { href, navigate, useRoute } from '../shell/route.ts';
 import { withSample } from '../ui/chart.tsx';
 import { confirm } from '../ui/confirm.tsx';
+import { useKeptForDialog } from '../ui/dialog.tsx';
 import { formatCount } from '../ui/format.ts';
 import { Empty, ErrorNotice, Loaded, Notice, Page, Stats, Tabs } from '../ui/layout.tsx';
 import { Text } from '../ui/text.tsx';
@@ -35,11 +36,12 @@ export function GroupView({ group: id }: { group: string }): JSX.Element {
   const { query } = useRoute();
   const history = useRef<readonly LagSample[]>([]);
   const [seekScope, setSeekScope] = useState<SeekScope | null>(null);
-  const polled = usePoll(async (signal) => {
+  const latest = usePoll(async (signal) => {
     const details = await call('describeGroup', { group: id }, signal);
     history.current = withSample(history.current, lagSample(details, Date.now()));
     return details;
   });
+  const polled = useKeptForDialog(latest, ({ error }) => hasCode(error, 'OTTLA_NOT_FOUND'));
 
   const explained = usePoll((signal) => explainGroup(id, signal), { everyMs: 2000 });
   // After a failed poll, the last findings may no longer be true.

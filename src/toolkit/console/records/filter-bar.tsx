@@ -14,6 +14,9 @@ const EXAMPLES = [
   ['time > now - duration("15m")', 'The last 15 minutes'],
 ] as const;
 
+/** A restart of the broker replaces the view, so the text that is not applied yet is kept here, with the URL of its page. */
+let draft = { url: '', text: '' };
+
 export interface FilterBarProps {
   readonly search: string;
   readonly filter: string;
@@ -27,11 +30,15 @@ export function FilterBar({ search, filter, error }: FilterBarProps): JSX.Elemen
   const [isHelpShown, setHelpShown] = useState(false);
   const input = useRef<HTMLInputElement>(null);
   const errorId = useId();
-  useLayoutEffect(() => setTyped(filter), [filter]);
+  useLayoutEffect(() => setTyped(draft.url === location.href ? draft.text : filter), [filter]);
 
-  const apply = (text: string): void => setQuery({ filter: text.trim(), record: undefined });
+  const apply = (text: string): void => {
+    draft = { url: '', text: '' };
+    setQuery({ filter: text.trim(), record: undefined });
+  };
   const type = (text: string): void => {
     setTyped(text);
+    draft = { url: location.href, text };
     if (text === '' && filter !== '') apply('');
     input.current?.focus();
   };

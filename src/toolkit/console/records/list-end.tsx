@@ -3,7 +3,7 @@ import type { JSX } from 'preact';
 import { ApiError } from '../shell/api.ts';
 import { FirstRecord } from '../topics/first-record.tsx';
 import { formatCount, plural } from '../ui/format.ts';
-import { Empty } from '../ui/layout.tsx';
+import { Empty, Loading } from '../ui/layout.tsx';
 import { Text } from '../ui/text.tsx';
 import { FailuresNote } from './failures-note.tsx';
 import { type FeedState, isGap, isSearch, type Selection } from './feed.ts';
@@ -25,7 +25,7 @@ export function ListEnd({ selection, state, hasRecords, onShowMore, onCancel }: 
     return <Empty title="You may not read this topic">Its records need the Read permission on the topic.</Empty>;
   }
   if (error !== undefined && !entries?.length) return null;
-  if (entries === null && !isSearching) return <p class="loading muted">Loading…</p>;
+  if (entries === null && !isSearching) return <Loading />;
   if (entries !== null && cursor === null) {
     if (entries.length === 0) return <NoRecords selection={selection} state={state} hasRecords={hasRecords} />;
     if (isGap(entries.at(-1)!)) return null;

@@ -1,10 +1,11 @@
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
 import type { PartitionDetails } from '../../public/topics.ts';
+import { healthCell } from '../cluster/partition-health.tsx';
 import { call } from '../shell/api.ts';
 import { usePoll } from '../shell/polling.ts';
 import { formatCount } from '../ui/format.ts';
-import { Badge, Loaded } from '../ui/layout.tsx';
+import { Loaded } from '../ui/layout.tsx';
 import { type Column, Table } from '../ui/table.tsx';
 import { AddPartitionsDialog } from './add-partitions-dialog.tsx';
 import { TrimDialog } from './trim-dialogs.tsx';
@@ -14,7 +15,7 @@ const COLUMNS: readonly Column<PartitionDetails>[] = [
   { title: 'Leader', cell: ({ leader }) => leader ?? '–', sortBy: ({ leader }) => leader ?? -1 },
   { title: 'Replicas', cell: ({ replicas }) => replicas.join(', '), isMinor: true },
   { title: 'ISR', cell: ({ isr }) => isr.join(', ') || '–' },
-  { title: 'Status', cell: statusOf, sortBy: ({ leader, isr }) => (leader === null ? -1 : isr.length) },
+  { title: 'Status', cell: healthCell, sortBy: ({ leader, isr }) => (leader === null ? -1 : isr.length) },
   { ...countColumn('Start offset', ({ startOffset }) => startOffset), isMinor: true },
   countColumn('End offset', ({ endOffset }) => endOffset),
   {
@@ -60,10 +61,4 @@ export function PartitionsTab({ topic, isInternal }: { topic: string; isInternal
 
 function countColumn(title: string, countOf: (row: PartitionDetails) => number | null): Column<PartitionDetails> {
   return { title, isNumeric: true, cell: (row) => formatCount(countOf(row)), sortBy: (row) => countOf(row) ?? -1 };
-}
-
-function statusOf({ leader, replicas, isr }: PartitionDetails): JSX.Element {
-  if (leader === null) return <Badge tone="bad">no leader</Badge>;
-  if (isr.length < replicas.length) return <Badge tone="warn">under-replicated</Badge>;
-  return <span class="muted">in sync</span>;
 }

@@ -1,6 +1,6 @@
 import type { ComponentChildren, JSX } from 'preact';
 import { useLayoutEffect, useRef, useState } from 'preact/hooks';
-import { hasCode } from '../shell/api.ts';
+import { ApiError } from '../shell/api.ts';
 import { refresh } from '../shell/polling.ts';
 import type { Preview } from '../shell/preview.ts';
 import { Store, useStore } from '../shell/store.ts';
@@ -12,8 +12,7 @@ const openDialogCount = new Store(0);
 /** The failure of a dialog that was closed while its action was pending. The page shows it until it is dismissed. */
 export const failureOfClosed = new Store<string | null>(null);
 
-const UNKNOWN_OUTCOME =
-  'A broker did not respond, so it is unknown whether this was done. Check that before you repeat it.';
+const UNKNOWN_OUTCOME = 'It is unknown whether this was done. Check that before you repeat it.';
 
 /**
  * Returns `latest`, but keeps the previous value while a dialog is open and the identity differs. A view that replaced its
@@ -70,7 +69,9 @@ export function Dialog(props: DialogProps): JSX.Element {
       close();
       refresh();
     } catch (error) {
-      const shown = hasCode(error, 'OTTLA_UNREACHABLE') ? new Error(UNKNOWN_OUTCOME) : (error as Error);
+      const isUnknown =
+        error instanceof ApiError && (error.code === 'OTTLA_UNREACHABLE' || error.kafkaError === 'REQUEST_TIMED_OUT');
+      const shown = isUnknown ? new Error(`${error.message} ${UNKNOWN_OUTCOME}`) : (error as Error);
       if (!dialog.current?.open && shown.name !== 'AbortError') failureOfClosed.set(`${title}: ${shown.message}`);
       setFailure({ error: shown, key: preview?.key });
       setBusy(false);

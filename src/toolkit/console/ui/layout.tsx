@@ -135,11 +135,15 @@ export function Loaded<Data>({
 }): JSX.Element {
   const { data, error } = polled;
   const reachable = useStore(isReachable);
-  const waiting = useStore(broker)?.hasQuorum === false ? 'This is unavailable without a quorum.' : 'Loading…';
   return (
     <>
       {reachable && <ErrorNotice error={error} />}
-      {data !== undefined ? children(data) : error === undefined && <p class="loading muted">{waiting}</p>}
+      {data !== undefined ? children(data) : error === undefined && <Loading />}
     </>
   );
+}
+
+export function Loading(): JSX.Element {
+  const text = useStore(broker)?.hasQuorum === false ? 'This is unavailable without a quorum.' : 'Loading…';
+  return <p class="loading muted">{text}</p>;
 }

@@ -72,7 +72,7 @@ export async function listPartitions({ client }: ClientSession): Promise<Partiti
         .map(({ partitionIndex, leaderId, replicaNodes, isrNodes }) => ({
           topic: name!,
           partition: partitionIndex,
-          internal: isInternal,
+          internal: isInternal || name === client.insight?.home?.registryTopic(),
           leader: leaderId < 0 ? null : leaderId,
           replicas: replicaNodes,
           isr: isrNodes,

@@ -57,6 +57,8 @@ describe.skipIf(browser.kind === 'missing')(suiteTitle("the console's confirmati
 
     await page.evaluate("location.hash = '#/topics'");
     await expectTexts(rowsOf(page, 'Topics').getByRole('link')).toEqual(['keepme']);
+    await page.evaluate("location.hash = '#/cluster?tab=partitions'");
+    await expectTexts(rowsOf(page, 'Partitions').getByRole('link')).toEqual(['keepme']);
     await page.evaluate("location.hash = '#/topics/_schemas'");
     await buttonOf(page, 'Delete').click();
     await page.getByText('All subjects and schemas are lost').waitFor();
