@@ -61,7 +61,7 @@ export function defineGroups(groups: Command, select: Select): void {
         .conflicts(['to', 'toTime']),
     )
     .addOption(new Option('--to-group <group>', 'the offsets of another group').conflicts(['to', 'toTime', 'shift']))
-    .option('--topic <topic>', 'only this topic (default: all with a committed offset)')
+    .option('--topic <topic>', 'only this topic (default: all that it subscribed to or has an offset for)')
     .option('--partition <number>', 'only this partition', wholeNumber(0, INT32_MAX))
     .option('--share', 'create a missing group as a share group')
     .option('--dry-run', 'show the new offsets, and change nothing')
