@@ -108,7 +108,7 @@ describe.skipIf(browser.kind === 'missing')(suiteTitle('the view of clients and 
       topics: [{ name: 'open' }, { name: 'payroll' }],
     });
     const loginOf = (index: number) => ({ sasl: { mechanism: 'plain', ...users[index]! } }) as const;
-    const admin = clientOf(kafka, { clientId: 'setup', ...loginOf(0) }).admin();
+    const admin = clientOf(kafka, loginOf(0)).admin();
     onTestFinished(() => admin.disconnect());
     const resources = [
       { resourceType: AclResourceTypes.CLUSTER, resourceName: 'kafka-cluster' },
@@ -122,7 +122,7 @@ describe.skipIf(browser.kind === 'missing')(suiteTitle('the view of clients and 
       permissionType: AclPermissionTypes.ALLOW,
     };
     await admin.createAcls({ acl: resources.map((resource) => ({ ...resource, ...entry })) });
-    const producer = await producerOf(kafka, { clientId: 'intern', ...loginOf(2) });
+    const producer = await producerOf(kafka, loginOf(2));
     for (const topic of ['payroll', 'open']) {
       await expect(producer.send({ topic, messages: [{ value: 'a' }] })).rejects.toThrow('Not authorized');
     }
@@ -139,7 +139,7 @@ describe.skipIf(browser.kind === 'missing')(suiteTitle('the view of clients and 
     await expectTexts(eventsOf(bob, 'Problems')).toContainEqual(
       containing('Access denied', 'main.cjs acls add', 'carol', '--topic open'),
     );
-    await expectTexts(rowsOf(bob, 'Connected clients')).toContainEqual(containing('intern not reported User:carol'));
+    await expectTexts(rowsOf(bob, 'Connected clients')).toContainEqual(containing('kafkajs not reported User:carol'));
     expect(await kafka.events({ kind: 'access-denied', topic: 'payroll' })).not.toEqual([]);
     expect(await bob.locator('main').textContent()).not.toContain('payroll');
     await screenshots(bob, 'clients-denied');

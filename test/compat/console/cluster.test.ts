@@ -35,7 +35,7 @@ describe.skipIf(browser.kind === 'missing')(suiteTitle("the console's cluster vi
       config: { 'ottla.emulate.release': '2.8' },
       topics: [{ name: 'orders' }],
     });
-    await (await transactionalProducer(kafka.bootstrapServers, 'billing'))('orders');
+    await (await transactionalProducer(kafka.bootstrapServers, 'billing', { clientId: undefined }))('orders');
     const page = await openConsole(kafka, '#/cluster');
     await page.getByText('emulates Kafka 2.8').waitFor();
     await openTab(page, 'Transactions');

@@ -14,19 +14,16 @@ import { freePortRow, startProcess } from '../../support/processes.ts';
 import { suiteTitle } from '../../support/toolchain.ts';
 import { until } from '../../support/until.ts';
 
-const topics = [{ name: 'orders', records: ['book', 'desk', 'lamp', 'mug', 'pen'].map((value) => ({ value })) }];
+const records = ['book', 'desk', 'lamp', 'mug', 'pen'].map((value) => ({ value }));
+const topics = [{ name: 'orders', records }];
 
 const findingsOf = (page: Page) => page.getByRole('list', { name: 'Findings' }).getByRole('listitem');
 const expectFinding = (page: Page, text: RegExp) =>
   expectTexts(findingsOf(page)).toContainEqual(expect.stringMatching(text));
 const offsetsOf = (page: Page) => rowsOf(page, 'Partitions').locator('td:nth-child(3), td:nth-child(4)');
 
-/** Starts a member whose handler fails for the record "lamp". */
-async function startMember(
-  { bootstrapServers }: { bootstrapServers: string },
-  groupId: string,
-  fromBeginning: boolean,
-) {
+/** Starts a member whose handler fails for the record "lamp", and waits until it has found the end of the topic. */
+async function startMember({ bootstrapServers }: { bootstrapServers: string }, groupId: string) {
   const client = new Kafka({ brokers: [bootstrapServers], logLevel: logLevel.NOTHING });
   // `explain` recognizes a handler's error by the default retries, which slow down and end in a restart.
   const consumer = client.consumer({ groupId, maxWaitTimeInMs: 100 });
@@ -35,12 +32,14 @@ async function startMember(
     isEnding = true;
     return consumer.disconnect();
   });
-  await consumer.subscribe({ topic: 'orders', fromBeginning });
+  await consumer.subscribe({ topic: 'orders' });
+  const fetched = new Promise((resolve) => consumer.on(consumer.events.FETCH, resolve));
   await consumer.run({
     async eachMessage({ message }) {
       if (String(message.value) === 'lamp' && !isEnding) throw new Error('out of stock');
     },
   });
+  await fetched;
   return consumer;
 }
 
@@ -59,7 +58,7 @@ describe.skipIf(browser.kind === 'missing')(suiteTitle("the console's findings",
     const kafka = await startTestkit('broker', { topics });
     const page = await openConsole(kafka, '#/clients');
     await page.getByText('No client problems').waitFor();
-    await startMember(kafka, 'crm', false);
+    await startMember(kafka, 'crm');
     await expectFinding(page, /^Note .*started at the end of "orders"/);
     expect(await page.getByText('No client problems').count()).toBe(0);
 
@@ -74,7 +73,7 @@ describe.skipIf(browser.kind === 'missing')(suiteTitle("the console's findings",
 
   test.for([`Tom's "crm" $HOME; *`, '-crm eu'])('have a command that works when pasted (%s)', async (group) => {
     const kafka = await startTestkit('broker', { topics });
-    const member = await startMember(kafka, group, false);
+    const member = await startMember(kafka, group);
     const permissions = ['clipboard-read', 'clipboard-write'];
     const page = await openConsole(kafka, `#/groups/${encodeURIComponent(group)}`, { permissions });
     await buttonOf(findingsOf(page), 'Copy').press('Enter');
@@ -110,23 +109,28 @@ describe.skipIf(browser.kind === 'missing')(suiteTitle("the console's findings",
   test('lead to the record at which a group is stuck', async () => {
     const kafka = await startTestkit('broker', { topics });
     const group = '<img src=x onerror=alert(1)>&#';
-    await startMember(kafka, group, true);
+    await startMember(kafka, group);
+    await kafka.produce('orders', records);
     const page = await openConsole(kafka, `#/groups/${encodeURIComponent(group)}`);
-    await expectFinding(page, /^Problem .*<img src=x.*offset 2/);
-    await expectTexts(offsetsOf(page)).toEqual(['2', '2']);
+    await expectFinding(page, /^Problem .*<img src=x.*offset 7/);
+    await expectTexts(offsetsOf(page)).toEqual(['7', '7']);
     expect(await page.getByText('The group last fetched').count()).toBe(0);
     await screenshots(page, 'group-stuck');
-    for (const scope of [findingsOf(page), offsetsOf(page).first(), offsetsOf(page).last()]) {
+    const problem = findingsOf(page).filter({ hasText: /^Problem/ });
+    for (const scope of [problem, offsetsOf(page).first(), offsetsOf(page).last()]) {
       await scope.getByRole('link').click();
-      await page.getByRole('complementary', { name: 'Record' }).getByText('lamp').waitFor();
+      const panel = page.getByRole('complementary', { name: 'Record' });
+      await expectTexts(panel.locator('h2')).toEqual(['Partition 0, offset 7']);
+      await panel.getByText('lamp').waitFor();
       await page.goBack();
     }
   });
 
   test('mark a group in the list, which also works without them', async () => {
     const kafka = await startTestkit('broker', { topics });
+    await startMember(kafka, 'billing');
+    await kafka.produce('orders', records);
     await kafka.seek('archive', { topic: 'orders', to: 'latest' });
-    await startMember(kafka, 'billing', true);
     const page = await openConsole(kafka, '#/groups', { expectedErrors: /status of (403|500).*overview/ });
     const states = rowsOf(page, 'Groups').locator('td:nth-child(2)');
     const marked = expect.stringMatching(/ Problem$/);

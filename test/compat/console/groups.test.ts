@@ -34,25 +34,31 @@ async function submit(page: Page, label: string): Promise<void> {
 }
 
 /** Starts a member that never commits, so that its group keeps its lag. */
-async function classicMember(bootstrapServers: string, groupId: string, clientId: string) {
+async function classicMember(bootstrapServers: string, groupId: string, clientId?: string) {
   const client = new Kafka({ brokers: bootstrapServers.split(','), clientId, logLevel: logLevel.NOTHING });
   const consumer = client.consumer({ groupId, maxWaitTimeInMs: 100, heartbeatInterval: 100 });
   onTestFinished(() => consumer.disconnect());
-  await consumer.subscribe({ topic: 'orders', fromBeginning: true });
+  await consumer.subscribe({ topic: 'orders' });
   await consumer.run({ autoCommit: false, eachMessage: async () => undefined });
   return consumer;
 }
 
-async function modernMember(bootstrapServers: string, groupId: string): Promise<void> {
+/** Starts a member at the end. By default it never looks up its group's offsets, so the broker does not see where it starts. */
+async function modernMember(
+  bootstrapServers: string,
+  groupId: string,
+  options: { mode?: 'committed' } = {},
+): Promise<void> {
   const bootstrapBrokers = bootstrapServers.split(',');
   const consumer = new Consumer({
     bootstrapBrokers,
     groupId,
-    clientId: 'shipper',
+    // This library has no default client ID.
+    clientId: groupId,
     groupProtocol: 'consumer',
   });
   onTestFinished(() => consumer.close(true));
-  const stream = await consumer.consume({ topics: ['orders'], mode: 'earliest', autocommit: true, maxWaitTime: 100 });
+  const stream = await consumer.consume({ topics: ['orders'], autocommit: true, maxWaitTime: 100, ...options });
   // This runs before the consumer closes. A stream that fetches from a closing consumer fails with an uncaught error.
   onTestFinished(() => stream.close());
   stream.resume();
@@ -74,9 +80,12 @@ async function connectWorker(bootstrapServers: string, groupId: string): Promise
 }
 
 describe.skipIf(browser.kind === 'missing')(suiteTitle("the console's groups", browser), () => {
-  test.for(['broker', 'processes'] as const)(
-    'follow their members, and can be moved and deleted (%s)',
-    async (kind) => {
+  test.for([
+    { kind: 'broker', clientId: undefined, shownClientId: 'kafkajs' },
+    { kind: 'processes', clientId: HOSTILE, shownClientId: SHOWN },
+  ] as const)(
+    'follow their members, and can be moved and deleted ($kind)',
+    async ({ kind, clientId, shownClientId }) => {
       const kafka = await startTestkit(kind, {
         topics: [{ name: 'orders', partitions: 3, configs: { 'retention.ms': -1 } }],
       });
@@ -93,8 +102,9 @@ describe.skipIf(browser.kind === 'missing')(suiteTitle("the console's groups", b
       await kafka.seek('workers', { topic: 'orders', to: 'latest' });
       await kafka.deleteGroup('workers');
       const [consumer] = await Promise.all([
-        classicMember(bootstrapServers, HOSTILE, HOSTILE),
-        modernMember(bootstrapServers, 'shipping'),
+        classicMember(bootstrapServers, HOSTILE, clientId),
+        modernMember(bootstrapServers, 'shipping', { mode: 'committed' }),
+        modernMember(bootstrapServers, 'tracking'),
         connectWorker(bootstrapServers, 'workers'),
       ]);
       await page.reload();
@@ -102,13 +112,14 @@ describe.skipIf(browser.kind === 'missing')(suiteTitle("the console's groups", b
         `${SHOWN} Stable Classic orders 1 18`,
         'archive Empty Problem Offsets only orders 0 1',
         'shipping Stable Consumer (KIP-848) orders 1 0',
+        'tracking Stable Consumer (KIP-848) orders 1 –',
         'workers Stable Connect – 1 –',
       ]);
       await look('groups');
       await button(page, 'Lag').press('Enter');
-      await expectTexts(column(page, 'Groups', 6)).toEqual(['18', '1', '0', '–']);
+      await expectTexts(column(page, 'Groups', 6)).toEqual(['18', '1', '0', '–', '–']);
       await page.getByLabel('Filter groups').fill('kip');
-      await expectTexts(column(page, 'Groups', 1)).toEqual(['shipping']);
+      await expectTexts(column(page, 'Groups', 1)).toEqual(['shipping', 'tracking']);
       expect(page.url()).toContain('search=kip');
       await link(page, 'shipping').click();
       await link(page, 'Members').click();
@@ -135,7 +146,7 @@ describe.skipIf(browser.kind === 'missing')(suiteTitle("the console's groups", b
 
       await link(page, 'Members').click();
       await expectTexts(rowsOf(page, 'Members')).toEqual([expect.stringContaining('orders 0–2 19 Expire')]);
-      expect(await column(page, 'Members', 1).textContent()).toContain(SHOWN);
+      expect(await column(page, 'Members', 1).textContent()).toContain(shownClientId);
       await look('group-members');
       const [expired] = (await kafka.group(HOSTILE)).members;
       await button(page, 'Expire').click();
@@ -173,7 +184,7 @@ describe.skipIf(browser.kind === 'missing')(suiteTitle("the console's groups", b
 
       await button(page, 'Delete').click();
       await submit(page, 'Delete group');
-      await expectTexts(column(page, 'Groups', 1)).toEqual(['archive', 'shipping', 'workers']);
+      await expectTexts(column(page, 'Groups', 1)).toEqual(['archive', 'shipping', 'tracking', 'workers']);
     },
   );
 

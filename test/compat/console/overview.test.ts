@@ -8,6 +8,7 @@ import { browser, expectTexts, openConsole, rowsOf, screenshots } from '../../su
 import { startTestkit } from '../../support/clusters/front-ends.ts';
 import { startProcess } from '../../support/processes.ts';
 import { preparePython, suiteTitle, toolsOf } from '../../support/toolchain.ts';
+import { orders } from './tools/records-page.ts';
 
 const python = await preparePython();
 const toolchain = browser.kind === 'missing' ? browser : python;
@@ -15,19 +16,19 @@ const toolchain = browser.kind === 'missing' ? browser : python;
 const SHOP = `
 import sys, time
 from confluent_kafka import Producer
-producer = Producer({'bootstrap.servers': sys.argv[1], 'client.id': 'shop'})
+producer = Producer({'bootstrap.servers': sys.argv[1]})
 for number in range(3000):
     producer.produce('orders', str(number))
     producer.flush()
     time.sleep(0.1)
 `;
 
+/** The consumers start after these orders, whose timestamps are out of order. */
+const OLD_ORDERS = { name: 'orders', records: orders(0, 100).map((order) => ({ ...order, partition: 0 })) };
+
 /** The shop writes orders. Billing turns them into payments until it fails on one. Shipping misspells "payments". */
 async function startPipeline({ bootstrapServers }: { bootstrapServers: string }): Promise<void> {
-  const shop = startProcess(toolsOf(python).python, ['-c', SHOP, bootstrapServers]);
-  onTestFinished(() => shop.stop());
-
-  const billing = new Kafka({ clientId: 'billing', brokers: [bootstrapServers], logLevel: logLevel.NOTHING });
+  const billing = new Kafka({ brokers: [bootstrapServers], logLevel: logLevel.NOTHING });
   const producer = billing.producer({ createPartitioner: Partitioners.DefaultPartitioner });
   // `explain` recognizes a handler's error by the default retries, which slow down and end in a restart.
   const consumer = billing.consumer({ groupId: 'billing', maxWaitTimeInMs: 100 });
@@ -38,16 +39,23 @@ async function startPipeline({ bootstrapServers }: { bootstrapServers: string })
     await producer.disconnect();
   });
   await producer.connect();
-  await consumer.subscribe({ topic: 'orders', fromBeginning: true });
+  await consumer.subscribe({ topic: 'orders' });
+  const fetched = new Promise((resolve) => consumer.on(consumer.events.FETCH, resolve));
   await consumer.run({
     async eachMessage({ message: { offset, value } }) {
       if (isEnding) return;
-      if (offset === '5') throw new Error('no such customer');
+      if (offset === '105') throw new Error('no such customer');
       await producer.send({ topic: 'payments', messages: [{ value }] });
     },
   });
 
+  // The shop starts only when billing has found the end of the topic, so that billing reaches the failing order.
+  await fetched;
+  const shop = startProcess(toolsOf(python).python, ['-c', SHOP, bootstrapServers]);
+  onTestFinished(() => shop.stop());
+
   const shipping = new Consumer({
+    // This library has no default client ID.
     clientId: 'shipping',
     groupId: 'shipping',
     bootstrapBrokers: [bootstrapServers],
@@ -75,7 +83,7 @@ async function seriousViolations(page: Page): Promise<string[]> {
 
 describe.skipIf(toolchain.kind === 'missing')(suiteTitle("the console's overview", toolchain), () => {
   test('shows where a pipeline stops, among 3 and among 300 topics', { timeout: 180_000 }, async () => {
-    const kafka = await startTestkit('broker', { topics: [{ name: 'orders' }, { name: 'payments' }] });
+    const kafka = await startTestkit('broker', { topics: [OLD_ORDERS, { name: 'payments' }] });
     await startPipeline(kafka);
     const page = await openConsole(kafka);
     await expectItems(
@@ -87,17 +95,17 @@ describe.skipIf(toolchain.kind === 'missing')(suiteTitle("the console's overview
     await expectItems(
       page,
       'Producers',
-      /^shop (?!same).*Writes to orders\.$/,
-      /^billing same service as group billing/,
+      /^rdkafka (?!.*same service).*Writes to orders\.$/,
+      /^kafkajs (?!.*same service).*Writes to payments\.$/,
     );
     await expectItems(
       page,
       'Topics',
-      /^orders [1-9][\d.]* records\/s Written by shop\. Read by billing\.$/,
+      /^orders [1-9][\d.]* records\/s Written by rdkafka\. Read by billing\.$/,
       /^payments No reader/,
       /^paymnets Never written/,
     );
-    await expectItems(page, 'Findings', /^Problem .*offset 5/, /paymnets/);
+    await expectItems(page, 'Findings', /^Problem .*offset 105/, /paymnets/);
     await screenshots(page, 'overview-3');
     expect(await seriousViolations(page)).toEqual([]);
 
@@ -119,8 +127,7 @@ describe.skipIf(toolchain.kind === 'missing')(suiteTitle("the console's overview
 
   test('marks a hanging sink, and shows its busy topic before its quiet ones', { timeout: 120_000 }, async () => {
     const quiet = Array.from({ length: 45 }, (_, index) => `com.example.warehouse.inventory.changes.region-${index}`);
-    const topics = [...quiet, 'orders'];
-    const kafka = await startTestkit('broker', { topics: topics.map((name) => ({ name })) });
+    const kafka = await startTestkit('broker', { topics: [...quiet.map((name) => ({ name })), OLD_ORDERS] });
     const shop = startProcess(toolsOf(python).python, ['-c', SHOP, kafka.bootstrapServers]);
     onTestFinished(() => shop.stop());
     const client = new Kafka({ brokers: [kafka.bootstrapServers], logLevel: logLevel.NOTHING });
@@ -133,7 +140,7 @@ describe.skipIf(toolchain.kind === 'missing')(suiteTitle("the console's overview
       release();
       return sink.disconnect();
     });
-    await sink.subscribe({ topics, fromBeginning: true });
+    await sink.subscribe({ topics: [...quiet, 'orders'] });
     await sink.run({ eachMessage: () => released });
 
     const page = await openConsole(kafka);
@@ -143,6 +150,19 @@ describe.skipIf(toolchain.kind === 'missing')(suiteTitle("the console's overview
     await expect.poll(() => page.locator('.flow svg').first().locator('.active').count(), { timeout: 20_000 }).toBe(1);
     expect(await page.locator('.flow svg').last().locator('.active').count()).toBe(0);
     await screenshots(page, 'overview-behind');
+  });
+
+  test('ties a producer to the group that has its chosen client ID', async () => {
+    const kafka = await startTestkit('broker', { topics: [OLD_ORDERS, { name: 'payments' }] });
+    const client = new Kafka({ clientId: 'biller', brokers: [kafka.bootstrapServers], logLevel: logLevel.NOTHING });
+    const producer = client.producer({ createPartitioner: Partitioners.DefaultPartitioner });
+    const consumer = client.consumer({ groupId: 'billing', maxWaitTimeInMs: 100 });
+    onTestFinished(async () => void (await Promise.all([consumer.disconnect(), producer.disconnect()])));
+    await consumer.subscribe({ topic: 'orders' });
+    await consumer.run({ eachMessage: async () => undefined });
+    await producer.connect();
+    await producer.send({ topic: 'payments', messages: [{ value: 'a' }] });
+    await expectItems(await openConsole(kafka), 'Producers', /^biller same service as group billing/);
   });
 
   test("shows a producer's failure, although there is no topic to draw", async () => {

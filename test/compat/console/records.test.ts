@@ -8,6 +8,7 @@ import { browser, expectTexts, openConsole, rowsOf, screenshots } from '../../su
 import { asAdmin, securedClient } from '../../support/clients/secured-client.ts';
 import { startTestkit } from '../../support/clusters/front-ends.ts';
 import { suiteTitle } from '../../support/toolchain.ts';
+import { oldestFirst, orderKeys, orders, START_MS } from './tools/records-page.ts';
 
 const HOSTILE = '<img src=x onerror=alert(1)>\u202e';
 const HOSTILE_SHOWN = '<img src=x onerror=alert(1)>\\u202e';
@@ -17,14 +18,6 @@ const valuesOf = (page: Page) => rowsOf(page, 'Records').locator('td:nth-child(5
 const statusOf = (page: Page) => page.locator('.record-status');
 const button = (page: Page, name: string) => page.getByRole('button', { name, exact: true });
 const panelOf = (page: Page) => page.getByRole('complementary', { name: 'Record' });
-
-/** Returns the keys of the orders from `newest` down to `oldest`. */
-function orderKeys(newest: number, oldest: number, step = 1): string[] {
-  return Array.from(
-    { length: Math.floor((newest - oldest) / step) + 1 },
-    (_, index) => `order-${newest - index * step}`,
-  );
-}
 
 /** Returns the size of the newest gap in a burst. A poll has a time limit, so it may list less than a full page. */
 async function skippedOf(page: Page, burstSize: number): Promise<number> {
@@ -50,12 +43,13 @@ describe.skipIf(browser.kind === 'missing')(suiteTitle("the console's records", 
     await screenshots(page, `${kind}-empty`);
 
     const producer = await connectedProducer(kafka.bootstrapServers);
-    const startMs = Date.now() - 600_000;
     const note = `${'long '.repeat(2000)}needle`;
-    const messages = Array.from({ length: 120 }, (_, id) => ({
-      partition: id % 3,
-      timestamp: String(startMs + id * 1000),
-      key: `order-${id}`,
+    const written = orders(0, 120);
+    const newestFirst = oldestFirst(written).reverse();
+    const messages = written.map(({ partition, timestamp, key }, id) => ({
+      partition,
+      timestamp: String(timestamp),
+      key,
       value: JSON.stringify({ id, status: id % 4 === 0 ? 'paid' : 'open', total: id * 7.5, ...(id === 4 && { note }) }),
       headers: { source: id === 9 ? 'Needle' : 'web' },
     }));
@@ -64,27 +58,28 @@ describe.skipIf(browser.kind === 'missing')(suiteTitle("the console's records", 
     await expectTexts(statusOf(page)).toEqual(['Paused · 120 new']);
     await button(page, 'Resume').click();
     const skipped = await skippedOf(page, 120);
-    await expectTexts(keysOf(page)).toEqual(orderKeys(119, skipped));
+    await expectTexts(keysOf(page)).toEqual(newestFirst.slice(0, 120 - skipped));
     await expectTexts(page.locator('.stats dd').first()).toEqual(['120']);
     await screenshots(page, `${kind}-list`);
     await button(page, 'Show').click();
-    for (let oldest = skipped - PAGE_SIZE; oldest > 0; oldest -= PAGE_SIZE) {
-      await expectTexts(keysOf(page)).toEqual(orderKeys(119, oldest));
+    for (let count = 120 - skipped + PAGE_SIZE; count < 120; count += PAGE_SIZE) {
+      await expectTexts(keysOf(page)).toEqual(newestFirst.slice(0, count));
       await button(page, 'Show older').click();
     }
-    await expectTexts(keysOf(page)).toEqual(orderKeys(119, 0));
+    await expectTexts(keysOf(page)).toEqual(newestFirst);
     await button(page, 'Resume').click();
 
     await page.getByLabel('Partition', { exact: true }).selectOption('1');
-    await expectTexts(keysOf(page)).toEqual(orderKeys(118, 1, 3));
+    await expectTexts(keysOf(page)).toEqual(Array.from({ length: 40 }, (_, index) => `order-${118 - 3 * index}`));
     const jumpBox = page.getByLabel('Go to offset or time');
     await jumpBox.fill('2');
     await jumpBox.press('Enter');
-    await expectTexts(keysOf(page)).toEqual(orderKeys(7, 1, 3));
+    await expectTexts(keysOf(page)).toEqual(orderKeys(7, 4, 1));
     await page.getByLabel('Partition', { exact: true }).selectOption('');
-    await jumpBox.fill(new Date(startMs + 5000).toISOString());
+    // This is the time of order 6, which is late. Order 26 is late too, and both follow orders with later timestamps.
+    await jumpBox.fill(new Date(START_MS - 420).toISOString());
     await jumpBox.press('Enter');
-    await expectTexts(keysOf(page)).toEqual(orderKeys(5, 0));
+    await expectTexts(keysOf(page)).toEqual(orderKeys(6, 26, 14, 1, 11, 8, 5, 2));
     await button(page, 'Show the newest').click();
 
     await page.getByRole('searchbox').fill(HOSTILE);

@@ -29,7 +29,7 @@ describe.skipIf(browser.kind === 'missing')(suiteTitle("the console's confirmati
     await page.getByText('Copied 3 records to copy.').waitFor();
     expect(await kafka.records('copy')).toHaveLength(3);
 
-    const begin = await transactionalProducer(kafka.bootstrapServers, 'billing');
+    const begin = await transactionalProducer(kafka.bootstrapServers, 'billing', { clientId: undefined });
     const listed = await begin('orders');
     await page.evaluate("location.hash = '#/cluster?tab=transactions'");
     await buttonOf(page, 'Abort billing').click();

@@ -14,7 +14,8 @@ describe.skipIf(browser.kind === 'missing')(suiteTitle('writing records in the c
   test('counts and copies a filtered range', async () => {
     const kafka = await startTestkit('cluster', { topics });
     await kafka.produce('orders-dlt', orders(0, 30));
-    const page = await openConsole(kafka, `#/topics/orders-dlt?at=${START_MS + 200}`);
+    // The range ends at the time of order 12. Order 16 is within it, although it follows order 13, which is not.
+    const page = await openConsole(kafka, `#/topics/orders-dlt?at=${START_MS + 1200}`);
     const dialog = page.getByRole('dialog');
     await enter(page, 'Filter', 'value.status == "failed"');
     await button(page, 'Copy to topic').click();
@@ -34,14 +35,14 @@ describe.skipIf(browser.kind === 'missing')(suiteTitle('writing records in the c
     await page.getByText('Copied 3 records to orders.').waitFor();
     await screenshots(page, 'copy-result');
     expect(await kafka.records('orders')).toMatchObject(
-      [12, 16, 20].map((id) => ({
-        partition: id % 3,
-        timestamp: START_MS + id * 10,
-        rawHeaders: [['source', Buffer.from('test')]],
-      })),
+      [
+        { key: Buffer.from('order-20'), partition: 2, timestamp: START_MS - 50 },
+        { key: Buffer.from('order-16'), partition: 1, timestamp: START_MS + 580 },
+        { key: Buffer.from('order-12'), partition: 0, timestamp: START_MS + 1200 },
+      ].map((record) => ({ ...record, rawHeaders: [['source', Buffer.from('test')]] })),
     );
     await page.getByRole('link', { name: 'orders', exact: true }).click();
-    await expectTexts(keysOf(page)).toEqual(['order-20', 'order-16', 'order-12']);
+    await expectTexts(keysOf(page)).toEqual(['order-12', 'order-16', 'order-20']);
     await page.close();
   });
 

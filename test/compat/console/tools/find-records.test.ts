@@ -8,6 +8,7 @@ import {
   enter,
   field,
   keysOf,
+  oldestFirst,
   orderKeys,
   orders,
   panelOf,
@@ -35,9 +36,10 @@ describe.skipIf(browser.kind === 'missing')(suiteTitle('finding and reading reco
       expect(await (await response).json(), page.url()).toMatchObject({ failures: { count: 0 } });
     }
     await page.reload();
-    await expectTexts(keysOf(page)).toEqual(['order-14', 'order-12']);
+    await expectTexts(keysOf(page)).toEqual(['order-12', 'order-14']);
+    // Order 16 is late, so its timestamp is before that of order 12.
     await kafka.produce('orders', orders(16, 18));
-    await expectTexts(keysOf(page)).toEqual(['order-16', 'order-14', 'order-12']);
+    await expectTexts(keysOf(page)).toEqual(['order-16', 'order-12', 'order-14']);
     await page.getByRole('searchbox').fill('failed');
     await expectTexts(keysOf(page)).toEqual(['order-16', 'order-12']);
     expect(await downloadedKeys(page)).toEqual(['order-12', 'order-16']);
@@ -71,41 +73,51 @@ describe.skipIf(browser.kind === 'missing')(suiteTitle('finding and reading reco
 
   test('lists the oldest first, and follows the end without a gap', async () => {
     const kafka = await startTestkit('cluster', { topics });
-    await kafka.produce('orders', orders(0, 60));
+    const written = [
+      ...orders(0, 64),
+      ...orders(64, 140).map((order) => ({ ...order, partition: 0 })),
+      ...orders(140, 600),
+    ];
+    const write = (start: number, end: number) => kafka.produce('orders', written.slice(start, end));
+    await write(0, 60);
     const page = await openConsole(kafka, '#/topics/orders');
     await field(page, 'Order').selectOption('Oldest first');
-    await expectTexts(keysOf(page)).toEqual(orderKeys(0, 50));
-    await kafka.produce('orders', orders(60, 63));
+    const listed = oldestFirst(written.slice(0, 60)).slice(0, 50);
+    await expectTexts(keysOf(page)).toEqual(listed);
+    // Order 62 is older than the last row, and is listed nevertheless.
+    await write(60, 63);
     await button(page, 'Show newer').click();
-    await expectTexts(keysOf(page)).toEqual(orderKeys(0, 63));
-    await kafka.produce('orders', orders(63, 64));
-    await expectTexts(keysOf(page)).toEqual(orderKeys(0, 64));
-    await kafka.produce(
-      'orders',
-      orders(64, 140).map((order) => ({ ...order, partition: 0 })),
-    );
-    await expectTexts(keysOf(page)).toEqual(orderKeys(0, 140));
+    listed.push(...oldestFirst(written.slice(0, 63).filter(({ key }) => !listed.includes(key))));
+    await expectTexts(keysOf(page)).toEqual(listed);
+    await write(63, 64);
+    listed.push('order-63');
+    await expectTexts(keysOf(page)).toEqual(listed);
+    await write(64, 140);
+    listed.push(...orders(64, 140).map(({ key }) => key));
+    await expectTexts(keysOf(page)).toEqual(listed);
 
-    await enter(page, 'Go to offset or time', String(START_MS + 1350));
+    // Orders 136 and 137 follow order 135 in its partition, but have earlier timestamps.
+    await enter(page, 'Go to offset or time', String(START_MS + 13_500));
     await page.reload();
-    await expectTexts(keysOf(page)).toEqual(orderKeys(135, 140));
+    await expectTexts(keysOf(page)).toEqual(orderKeys(135, 138, 139));
     await expectTexts(page.locator('.record-status')).toEqual(['Live']);
     await screenshots(page, 'oldest-first');
-    expect(await downloadedKeys(page)).toEqual(orderKeys(135, 140));
+    expect(await downloadedKeys(page)).toEqual(orderKeys(135, 138, 139));
     await enter(page, 'Go to offset or time', '98');
     await page.getByText('No records at or after this offset').waitFor();
-    await kafka.produce('orders', orders(140, 141));
-    await kafka.produce('orders', orders(141, 142));
+    await write(140, 141);
+    await write(141, 142);
     await expectTexts(keysOf(page)).toEqual(['order-141']);
     await button(page, 'Show the oldest').click();
-    await kafka.produce('orders', orders(142, 600));
+    await write(142, 600);
+    const all = oldestFirst(written);
     for (let end = 50; end <= 500; end += 50) {
-      await expectTexts(keysOf(page).last()).toEqual([`order-${end - 1}`]);
+      await expectTexts(keysOf(page).last()).toEqual([all[end - 1]]);
       await button(page, 'Show newer').click();
     }
-    await expectTexts(keysOf(page)).toEqual(orderKeys(50, 550));
+    await expectTexts(keysOf(page)).toEqual(all.slice(50, 550));
     await button(page, 'Show the oldest').click();
-    await expectTexts(keysOf(page)).toEqual(orderKeys(0, 50));
+    await expectTexts(keysOf(page)).toEqual(all.slice(0, 50));
     await page.close();
   });
 

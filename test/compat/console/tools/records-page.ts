@@ -25,13 +25,16 @@ export async function downloadedKeys(page: Page): Promise<string[]> {
 
 export const START_MS = Date.now() - 3_600_000;
 
-/** Returns the orders from `start` to before `end`, which are 10 ms apart and alternate between three partitions. */
+/**
+ * Returns the orders from `start` to before `end`, which alternate between three partitions. They are 100 ms apart, but
+ * the clock of partition 2 is two seconds behind, and every fifth order is a second late. No two timestamps are equal.
+ */
 export function orders(start: number, end: number) {
   return Array.from({ length: end - start }, (_, index) => {
     const id = start + index;
     return {
       partition: id % 3,
-      timestamp: START_MS + id * 10,
+      timestamp: START_MS + id * 100 - (id % 3 === 2 ? 2050 : 0) - (id % 5 === 1 ? 1020 : 0),
       key: `order-${id}`,
       value: {
         total: id,
@@ -44,4 +47,18 @@ export function orders(start: number, end: number) {
   });
 }
 
-export const orderKeys = (start: number, end: number) => orders(start, end).map(({ key }) => key);
+export const orderKeys = (...ids: number[]) => ids.map((id) => `order-${id}`);
+
+/**
+ * Returns the keys of records, which are given in the order of their writes, as a merge by timestamp lists them. Each
+ * partition keeps its order, so a late record comes directly after its predecessor.
+ */
+export function oldestFirst(records: readonly { partition: number; timestamp: number; key: string }[]): string[] {
+  const latest = new Map<number, number>();
+  const placed = records.map(({ partition, timestamp, key }) => {
+    const time = Math.max(timestamp, latest.get(partition) ?? 0);
+    latest.set(partition, time);
+    return { key, time };
+  });
+  return placed.sort((a, b) => a.time - b.time).map(({ key }) => key);
+}
