@@ -13,6 +13,8 @@ export type PieceParser<Piece> = (piece: Piece, number: number) => EncodedRecord
 
 /** A chunk of a file or a pipe has up to 64 KiB, so the records of these usually fit into one batch. */
 const CHUNKS_AHEAD = 12;
+/** Each partition of a write costs the broker an append, so each gets a quarter of a chunk, up to this total. */
+const CHUNKS_AHEAD_MAX = 100;
 
 /**
  * Each result has all records that have been parsed since the previous one. A failure is thrown after the records that
@@ -21,6 +23,7 @@ const CHUNKS_AHEAD = 12;
 export async function* parseAhead<Piece>(
   chunks: AsyncIterable<readonly Piece[]> | Iterable<readonly Piece[]>,
   parse: PieceParser<Piece>,
+  partitionCount = 1,
 ): AsyncGenerator<NumberedRecord[]> {
   const failures: unknown[] = [];
   async function* parsedChunks(): AsyncGenerator<NumberedRecord[]> {
@@ -43,7 +46,8 @@ export async function* parseAhead<Piece>(
     }
   }
 
-  const queue = Readable.from(parsedChunks(), { highWaterMark: CHUNKS_AHEAD });
+  const highWaterMark = Math.min(CHUNKS_AHEAD_MAX, Math.max(CHUNKS_AHEAD, Math.ceil(partitionCount / 4)));
+  const queue = Readable.from(parsedChunks(), { highWaterMark });
   for await (const first of queue) {
     const rest: NumberedRecord[][] = Array.from({ length: queue.readableLength }, () => queue.read());
     yield (first as NumberedRecord[]).concat(...rest);

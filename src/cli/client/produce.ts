@@ -150,6 +150,7 @@ async function writeAll(
   const encoder = await encoderOf(context, topic, flags);
   const missing = await session.client.topic(topic, 'The other topics are').catch((error: unknown) => error);
   await producer.prepare([{ topic, records: [] }]);
+  const { partitions } = (await producer.targets([topic]))[0]!.metadata;
   if (missing instanceof TestkitError && missing.code === 'OTTLA_NOT_FOUND') {
     // The name of a broker's first topic cannot be a typing error for another.
     const { topics } = await session.client.retrying(() => session.client.metadata(null));
@@ -180,7 +181,7 @@ async function writeAll(
 
   let written = 0;
   try {
-    for await (const parsed of parseAhead(input.pieces, parse)) {
+    for await (const parsed of parseAhead(input.pieces, parse, partitions.length)) {
       if (parsed.length === 0) continue;
       const records = parsed.map(({ record }) => record);
       const nameOf = (index: number): string => input.nameOf(parsed[index]!.number);

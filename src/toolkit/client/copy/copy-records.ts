@@ -20,7 +20,7 @@ import { assertTopicName } from '../topic-names.ts';
 import { type CopyProgress, decodeCursor, encodeCursor, type UnreadRange } from './copy-cursor.ts';
 import { copyNotes } from './copy-notes.ts';
 import { CopyWriter } from './copy-writer.ts';
-import { RangeReader } from './range-reader.ts';
+import { type Chunk, RangeReader } from './range-reader.ts';
 
 type Query = Input<'copyRecords'>;
 
@@ -145,18 +145,27 @@ async function copyStep(
   const { since = Number.NEGATIVE_INFINITY, until = Number.POSITIVE_INFINITY } = query;
   const ranges = progress.ranges.filter(isUnread);
   if (ranges.length === 0 || progress.copied >= max) return;
-  const merges = query.max !== undefined || (query.keepPartitions !== true && query.dryRun !== true);
+  const spreads = query.keepPartitions !== true && query.dryRun !== true;
+  const merges = query.max !== undefined || spreads;
   const reader = await RangeReader.open(session, { topic, ranges, merges });
   const writer = new CopyWriter(session, query, { topic, partitionCount, lastPartition: ranges.at(-1)!.partition });
   const isInRange = ({ timestamp }: RecordData): boolean => timestamp >= Number(since) && timestamp < Number(until);
   // Every step of a merge must first fetch all partitions, so its time begins when it makes progress.
   let deadlineMs = merges && ranges.length > 1 ? Number.POSITIVE_INFINITY : session.clock.monotonicMs() + stepMs;
+  const read = (): Promise<Chunk> => reader.read(spreads ? writer.partitionCount : 1);
+  const readsAhead = (query.max ?? query.stepMs) === undefined;
+  let ahead: Promise<Chunk> | undefined;
   do {
-    const records = await reader.read();
+    const chunk = await (ahead ?? read());
+    const { records } = chunk;
     const readAtMs = session.clock.monotonicMs();
-    const matches = (await matcher.select(records.filter(isInRange))).slice(0, max - progress.copied);
+    const inRange = (query.since ?? query.until) === undefined ? records : records.filter(isInRange);
+    const matches = (await matcher.select(inRange)).slice(0, max - progress.copied);
+    ahead = readsAhead ? read() : undefined;
+    // The copy may end before it needs that chunk.
+    ahead?.catch(() => undefined);
     await writer.write(matches, progress);
-    const { scanned, deletions } = reader.advance();
+    const { scanned, deletions } = reader.advance(chunk);
     progress.copied += matches.length;
     progress.scanned += scanned;
     for (const field of FIELDS)
@@ -166,7 +175,8 @@ async function copyStep(
       if (earlier === undefined) progress.deletions.push(deletion);
       else earlier.count += deletion.count;
     }
-    if ((writer.partitionCount ?? 1) > 1) {
+    // Only another partitioner than Java's is worth a note.
+    if ((writer.partitionCount ?? 1) > 1 && progress.partitioners.some((name) => name !== 'java')) {
       progress.partitioners = partitionersThatFit(progress.partitioners, records, partitionCount);
     }
     if (scanned > 0) deadlineMs = Math.min(deadlineMs, readAtMs + stepMs);

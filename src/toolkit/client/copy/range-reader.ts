@@ -24,22 +24,25 @@ interface Queue {
   readonly gaps: { readonly offset: number; readonly endOffset: number }[];
 }
 
-/** Each partition of a write costs the broker an append, so a chunk of many partitions has more records. */
+export interface Chunk {
+  readonly records: readonly RecordData[];
+  /** The offset at which each range continues after these records. */
+  readonly ends: readonly number[];
+}
+
+/** Each partition of a write costs the broker an append, so a chunk for many partitions has more records. */
 const CHUNK = { records: 5000, recordsPerPartition: 200 } as const;
 /**
  * The partitions of a merge share this memory, but each holds at least one record. A chunk may take half as much. A
- * share that is smaller than a batch fetches that batch several times.
+ * share that is smaller than a batch fetches that batch several times, so a command, which owns its memory, takes more.
  */
-const MERGE_BYTES = { inBroker: 16 * 1024 * 1024, inCommand: 96 * 1024 * 1024 } as const;
-/** A few partitions need only a few batches each. */
-const SHARE_BYTES_MAX = 4 * 1024 * 1024;
+const MEMORY_BYTES = { least: 16 * 1024 * 1024, perPartition: 2 * 1024 * 1024, most: 96 * 1024 * 1024 } as const;
 
 export class RangeReader {
   readonly #session: ClientSession;
   readonly #reader: Reader;
   readonly #queues: ReadonlyMap<number, Queue>;
   readonly #merges: boolean;
-  readonly #mergeBytes: number;
   /** The queues that have records, with that of the next record first. */
   readonly #ready = new MinHeap<Queue>((a, b) => a.timestamp - b.timestamp || a.partition - b.partition);
   /** Whether a partition that has no queued record may have an older one than the others. */
@@ -50,8 +53,6 @@ export class RangeReader {
     this.#reader = reader;
     this.#queues = queues;
     this.#merges = merges && queues.size > 1;
-    const bytesMax = MERGE_BYTES[session.onResultBytes === undefined ? 'inCommand' : 'inBroker'];
-    this.#mergeBytes = Math.min(bytesMax, Math.max(MERGE_BYTES.inBroker, queues.size * SHARE_BYTES_MAX));
     this.#updateQueues();
   }
 
@@ -75,12 +76,17 @@ export class RangeReader {
     return new RangeReader(session, reader, queues, merges);
   }
 
-  /** Returns the records of the next write. There may be none, as after a run of aborted transactions. */
-  async read(): Promise<RecordData[]> {
+  /**
+   * Returns the records of the next write, which spreads them over `partitionCount` partitions. There may be none, as
+   * after a run of aborted transactions.
+   */
+  async read(partitionCount = 1): Promise<Chunk> {
     const chunk: RecordData[] = [];
     let bytes = 0;
-    const countMax = Math.max(CHUNK.records, CHUNK.recordsPerPartition * this.#queues.size);
-    while (chunk.length < countMax && bytes < this.#mergeBytes / 2) {
+    const countMin = CHUNK.recordsPerPartition * (partitionCount - 1);
+    const countMax = Math.max(CHUNK.records, CHUNK.recordsPerPartition * partitionCount);
+    const bytesMax = this.#memoryFor(partitionCount) / 2;
+    while (chunk.length < countMax && bytes < bytesMax) {
       const queue = this.#mustFetch ? undefined : this.#ready.pop();
       if (queue !== undefined) {
         const record = queue.records.pop()!;
@@ -90,17 +96,18 @@ export class RangeReader {
         queue.bytes -= size;
         if (queue.records.length > 0) this.#offer(queue);
         else this.#mustFetch = this.#merges && isUnfetched(queue);
-      } else if ((!this.#merges && chunk.length > 0) || !(await this.#fetch(bytes))) break;
+      } else if ((!this.#merges && chunk.length > countMin) || !(await this.#fetch(bytes))) break;
     }
-    return chunk;
+    const ends = Array.from(this.#queues.values(), (queue) => queue.records.at(-1)?.offset ?? queue.fetchOffset);
+    return { records: chunk, ends };
   }
 
-  /** Moves the ranges past everything that `read` has returned or skipped. */
-  advance(): { scanned: number; deletions: Deletion[] } {
+  /** Moves the ranges past everything that the chunk has or skips. The next chunk may have been read already. */
+  advance({ ends }: Chunk): { scanned: number; deletions: Deletion[] } {
     let scanned = 0;
     const deletions: Deletion[] = [];
-    for (const [partition, { range, records, fetchOffset, gaps }] of this.#queues) {
-      const next = Math.max(range.offset, records.at(-1)?.offset ?? fetchOffset);
+    for (const [index, { partition, range, gaps }] of [...this.#queues.values()].entries()) {
+      const next = Math.max(range.offset, ends[index]!);
       for (const gap of gaps) {
         const offset = Math.max(gap.offset, range.offset);
         const count = Math.min(gap.endOffset, next) - offset;
@@ -112,6 +119,12 @@ export class RangeReader {
     return { scanned, deletions };
   }
 
+  #memoryFor(partitionCount: number): number {
+    const { least, perPartition, most } = MEMORY_BYTES;
+    const isInBroker = this.#session.client.insight?.home !== undefined;
+    return isInBroker ? least : Math.min(most, Math.max(least, partitionCount * perPartition));
+  }
+
   #offer(queue: Queue): void {
     if (this.#merges) queue.timestamp = queue.records[queue.records.length - 1]!.timestamp;
     this.#ready.push(queue);
@@ -120,7 +133,7 @@ export class RangeReader {
   /** Refills the queues that are less than half full, which saves requests, and returns whether any record arrived. */
   async #fetch(chunkBytes: number): Promise<boolean> {
     const queues = [...this.#queues.values()];
-    const bytes = this.#mergeBytes / queues.length;
+    const bytes = this.#memoryFor(queues.length) / queues.length;
     const low = queues.filter((queue) => isUnfetched(queue) && queue.bytes < bytes / 2);
     if (low.length === 0) return false;
     const share = { partitions: new Set(low.map(({ partition }) => partition)), bytes };
