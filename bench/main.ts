@@ -87,7 +87,8 @@ const benches: Record<string, Bench> = {
     isLong: true,
   },
   tools: {
-    title: "tools: Ottla's commands against kcat; --only <pattern>, --runs <count> (run separately)",
+    title:
+      "tools: Ottla's commands and packages against other clients; --only <pattern>, --runs <count> (run separately)",
     run: async (options) => (await import('./cases/tools.ts')).benchTools(options),
     isLong: true,
   },

@@ -1,23 +1,13 @@
-// Times Ottla's commands against kcat, on one Ottla broker. bench/README.md describes the method.
-import { closeSync, openSync, writeSync } from 'node:fs';
+// Times Ottla's commands and packages against other clients, on one Ottla broker. bench/README.md describes the method.
 import { join } from 'node:path';
 import { ottlaMainPath, type RunningBroker } from '../../test/support/clusters/brokers.ts';
-import { freePort, runOrThrow, temporaryFolder } from '../../test/support/processes.ts';
-import { type BenchOptions, type BenchRow, type BenchSize, median } from '../harness/bench.ts';
+import { freePort, repositoryPath, runOrThrow, temporaryFolder } from '../../test/support/processes.ts';
+import { type BenchOptions, type BenchRow, median } from '../harness/bench.ts';
 import { createTopic, request, waitForEnd } from '../harness/log-data.ts';
 import { cpuSeconds, ROUNDS, startServer } from '../harness/side-by-side.ts';
 import { endedChildrenCpuSeconds } from '../harness/watch.ts';
-
-/** The commands are lines of `sh`. A writer's target is `$TO`, and a reader prints one line for each record of `$FROM`. */
-interface Job {
-  readonly name: string;
-  readonly ottla: string;
-  readonly kcat: string;
-  readonly partitions?: number;
-  readonly isReader?: boolean;
-  /** The highest ratio of the wall times, for the largest count. */
-  readonly target: number;
-}
+import { writeInputs } from '../tools/inputs.ts';
+import { COMPARISONS, type Comparison, type Job, KEYED } from '../tools/jobs.ts';
 
 interface Sample {
   readonly wallMs: number;
@@ -30,79 +20,33 @@ interface Stage {
   readonly metricsPort: number;
   readonly folder: string;
   readonly count: number;
+  readonly comparison: Comparison;
+  /** The environment variables that the comparison's lines need. */
+  readonly variables: Readonly<Record<string, string>>;
 }
-
-const COUNTS: Readonly<Record<BenchSize, readonly number[]>> = {
-  smoke: [10],
-  quick: [10, 200_000],
-  full: [10, 1_000_000],
-};
-const RECORD_BYTES = 200;
-const KEYED = 'kcat -P -t $TO -K "|" -X partitioner=murmur2_random';
-const READ = 'kcat -C -t $FROM -e -q -X fetch.wait.max.ms=10';
-const COPY = { ottla: 'ottla copy $FROM $TO', kcat: `${READ} -K "|" | ${KEYED}`, target: 1 };
-
-const JOBS: readonly Job[] = [
-  { name: 'produce', ottla: 'ottla produce $TO < values', kcat: 'kcat -P -t $TO < values', target: 1 },
-  {
-    name: 'produce with keys',
-    ottla: 'ottla produce $TO --key-separator "|" < keyed',
-    kcat: `${KEYED} < keyed`,
-    partitions: 6,
-    target: 1,
-  },
-  {
-    name: 'produce --json',
-    ottla: 'ottla produce $TO --json < records > /dev/null',
-    kcat: `jq -r '.key + "|" + (.value | tojson)' records | ${KEYED}`,
-    target: 0.5,
-  },
-  {
-    name: 'kafka-console-producer',
-    ottla: 'tool kafka-console-producer --topic $TO < values',
-    kcat: 'kcat -P -t $TO < values',
-    target: 1,
-  },
-  { name: 'consume', ottla: 'ottla consume $FROM --until-end', kcat: READ, isReader: true, target: 1 },
-  {
-    name: 'consume --json',
-    ottla: 'ottla consume $FROM --until-end --json',
-    kcat: `${READ} -J`,
-    isReader: true,
-    target: 1,
-  },
-  {
-    name: 'consume --group',
-    ottla: 'ottla consume $FROM --until-end --group $TO',
-    kcat: READ,
-    isReader: true,
-    target: 1.2,
-  },
-  {
-    name: 'kafka-console-consumer',
-    ottla: 'tool kafka-console-consumer --topic $FROM --from-beginning --max-messages $COUNT',
-    kcat: READ,
-    isReader: true,
-    target: 1.2,
-  },
-  { name: 'copy', ...COPY, partitions: 6 },
-  { name: 'copy with 500 partitions', ...COPY, partitions: 500 },
-];
 
 let topicCount = 0;
 
 export async function benchTools({ size, only, runs = ROUNDS[size] }: BenchOptions): Promise<BenchRow[]> {
   const metricsPort = await freePort();
-  const properties = { 'ottla.metrics.port': String(metricsPort), 'log.segment.delete.delay.ms': '0' };
+  const properties = {
+    'ottla.http.enable': 'true',
+    'ottla.metrics.port': String(metricsPort),
+    'log.segment.delete.delay.ms': '0',
+  };
   const broker = await startServer('ottla', properties, { isProbed: false });
   const folder = temporaryFolder('bench-tools');
   const rows: BenchRow[] = [];
   try {
-    for (const count of COUNTS[size]) {
-      writeInputs(folder.path, count);
-      const stage = { broker, metricsPort, folder: folder.path, count };
-      for (const job of JOBS.filter(({ name }) => only?.test(name) ?? true))
-        rows.push(...(await compare(stage, job, runs)));
+    for (const comparison of COMPARISONS) {
+      const jobs = comparison.jobs.filter(({ name }) => only?.test(name) ?? true);
+      if (jobs.length === 0) continue;
+      const variables = (await comparison.prepare?.()) ?? {};
+      for (const count of comparison.counts[size]) {
+        writeInputs(folder.path, count);
+        const stage = { broker, metricsPort, folder: folder.path, count, comparison, variables };
+        for (const job of jobs) rows.push(...(await compare(stage, job, runs)));
+      }
     }
   } finally {
     folder.remove();
@@ -111,56 +55,30 @@ export async function benchTools({ size, only, runs = ROUNDS[size] }: BenchOptio
   return rows;
 }
 
-function writeInputs(folder: string, count: number): void {
-  const forms: Record<string, (key: string, value: string) => string> = {
-    values: (_key, value) => value,
-    keyed: (key, value) => `${key}|${value}`,
-    records: (key, value) => `{"key":"${key}","value":${value}}`,
-  };
-  for (const [name, lineOf] of Object.entries(forms)) {
-    const file = openSync(join(folder, name), 'w');
-    for (let first = 0; first < count; first += 10_000) {
-      const ids = Array.from({ length: Math.min(10_000, count - first) }, (_, index) => first + index);
-      writeSync(file, ids.map((id) => `${lineOf(`customer-${id % 50_000}`, orderOf(id))}\n`).join(''));
-    }
-    closeSync(file);
-  }
-}
-
-function orderOf(id: number): string {
-  const items = [{ sku: `sku-${id % 997}`, quantity: 1 + (id % 5) }];
-  const order = {
-    id,
-    status: id % 4 === 0 ? 'open' : 'paid',
-    total: (id % 10_000) / 100,
-    isGift: false,
-    items,
-    note: '',
-  };
-  return JSON.stringify({ ...order, note: 'n'.repeat(RECORD_BYTES - JSON.stringify(order).length) });
-}
-
 async function compare(stage: Stage, job: Job, runs: number): Promise<BenchRow[]> {
   const source = await newTopic(stage, job);
-  if (job.ottla.includes('$FROM')) await shell(stage, `${KEYED} < keyed`, { TO: source });
-  const [ottla, kcat]: [Sample[], Sample[]] = [[], []];
+  const fill = job.schema === undefined ? `${KEYED} < keyed` : 'ottla produce $TO < values';
+  if (job.ottla.includes('$FROM')) await shell(stage, fill, { TO: source });
+  const [ottla, other]: [Sample[], Sample[]] = [[], []];
   for (let run = 0; run < runs; run++) {
     ottla.push(await sample(stage, job, job.ottla, source));
-    kcat.push(await sample(stage, job, job.kcat, source));
+    other.push(await sample(stage, job, job.other, source));
   }
   await deleteTopic(stage, source);
 
   const name = `${job.name}, ${stage.count.toLocaleString('en')} records`;
   const of = (samples: readonly Sample[], figure: keyof Sample): number => median(samples.map((each) => each[figure]));
   // The CPU time has a resolution of 10 ms.
-  const ratio = (figure: keyof Sample): number => of(ottla, figure) / Math.max(10, of(kcat, figure));
-  const target = stage.count === COUNTS.full.at(-1) ? { target: job.target } : {};
+  const ratio = (figure: keyof Sample): number => of(ottla, figure) / Math.max(10, of(other, figure));
+  const { client, counts, judgedBy } = stage.comparison;
+  const target = (figure: keyof Sample): Pick<BenchRow, 'target'> =>
+    figure === judgedBy && stage.count === counts.full.at(-1) ? { target: job.target } : {};
   return [
     { name: `${name}: wall time`, value: of(ottla, 'wallMs'), unit: 'ms' },
-    { name: `${name}: wall time to kcat's`, value: ratio('wallMs'), unit: 'times', ...target },
-    { name: `${name}: CPU time to kcat's`, value: ratio('cpuMs'), unit: 'times' },
+    { name: `${name}: wall time to ${client}'s`, value: ratio('wallMs'), unit: 'times', ...target('wallMs') },
+    { name: `${name}: CPU time to ${client}'s`, value: ratio('cpuMs'), unit: 'times', ...target('cpuMs') },
     { name: `${name}: requests`, value: of(ottla, 'requests'), unit: 'requests' },
-    { name: `${name}: kcat's requests`, value: of(kcat, 'requests'), unit: 'requests' },
+    { name: `${name}: ${client}'s requests`, value: of(other, 'requests'), unit: 'requests' },
   ];
 }
 
@@ -180,25 +98,41 @@ async function sample(stage: Stage, job: Job, line: string, source: string): Pro
   return { ...spent, requests };
 }
 
-function shell({ broker, folder, count }: Stage, line: string, topics: Record<string, string>): Promise<string> {
+function shell(stage: Stage, line: string, topics: Record<string, string>): Promise<string> {
+  const { broker, folder, count } = stage;
   const script = [
     'ottla() { "$NODE" "$MAIN" "$@" --bootstrap $BROKER; }',
     'tool() { "$NODE" "$MAIN" "$@" --bootstrap-server $BROKER; }',
     'kcat() { command kcat -b $BROKER "$@"; }',
     line,
   ].join('\n');
-  const variables = { NODE: process.execPath, MAIN: ottlaMainPath(), BROKER: broker.bootstrap, COUNT: String(count) };
+  const variables = {
+    NODE: process.execPath,
+    MAIN: ottlaMainPath(),
+    BROKER: broker.bootstrap,
+    COUNT: String(count),
+    PROGRAMS: join(repositoryPath, 'bench', 'tools'),
+  };
   return runOrThrow('sh', ['-c', script], {
     cwd: folder,
-    env: { ...process.env, ...variables, ...topics },
+    env: { ...process.env, ...variables, ...stage.variables, ...topics },
     timeoutMs: 600_000,
   });
 }
 
-async function newTopic({ broker }: Stage, { partitions = 1 }: Job): Promise<string> {
+async function newTopic({ broker }: Stage, { partitions = 1, schema }: Job): Promise<string> {
   const name = `tools-${topicCount++}`;
   await createTopic(broker, name, {}, partitions);
   await waitForEnd(broker, name, partitions - 1);
+  if (schema === undefined) return name;
+
+  const response = await fetch(`http://${broker.bootstrap}/subjects/${name}-value/versions`, {
+    method: 'POST',
+    headers: { 'content-type': 'application/json' },
+    body: JSON.stringify(schema),
+  });
+  const text = await response.text();
+  if (!response.ok) throw new Error(`The schema was not registered: ${text}`);
   return name;
 }
 

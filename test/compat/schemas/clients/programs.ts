@@ -9,7 +9,7 @@
 //     read          TYPE  TOPIC  VALUE_HEX HEADER_HEX →  JSON
 import { copyFileSync, readdirSync, readFileSync, symlinkSync } from 'node:fs';
 import { basename, join } from 'node:path';
-import { runOrThrow } from '../../../support/processes.ts';
+import { repositoryPath, runOrThrow } from '../../../support/processes.ts';
 import {
   cached,
   downloadJars,
@@ -21,7 +21,8 @@ import {
   type Toolchain,
 } from '../../../support/toolchain.ts';
 
-const here = import.meta.dirname;
+// The benchmarks run this file from dist/.
+const here = join(repositoryPath, 'test', 'compat', 'schemas', 'clients');
 export const SCHEMA_FILES = join(here, 'files');
 
 export interface Programs {
