@@ -5,7 +5,8 @@
  * docs/internals/dependencies.md says why the parser is built neither on JsonReader nor on a library.
  */
 import { invisibleCharacter } from '../../base/phrases.ts';
-import { JsonLimitError, JsonSyntaxError } from './json-reader.ts';
+import { runToCompletion } from '../../base/steps.ts';
+import { assertJson, JsonLimitError, JsonSyntaxError } from './json-reader.ts';
 
 export class JsonNumber {
   /** The number as it was written, such as `1.50` or `1e3`. */
@@ -34,12 +35,25 @@ export function parseExactJson(text: string, options: ExactJsonOptions): Json {
   return new Parser(text, options).document();
 }
 
+/** Whether `parseExactJson` would accept the UTF-8 text. It builds no tree. */
+export function isJson(text: Buffer, depthMax: number): boolean {
+  try {
+    runToCompletion(assertJson(text, { depthMax }));
+    return true;
+  } catch (error) {
+    if (error instanceof JsonSyntaxError || error instanceof JsonLimitError) return false;
+    throw error;
+  }
+}
+
 /** Returns the JSON text without whitespace. */
 export function printExactJson(value: Json): string {
   if (value instanceof JsonNumber) return value.text;
   if (Array.isArray(value)) return `[${value.map(printExactJson).join(',')}]`;
   if (!(value instanceof Map)) return JSON.stringify(value);
-  return `{${Array.from(value, ([name, item]) => `${JSON.stringify(name)}:${printExactJson(item)}`).join(',')}}`;
+  let members = '';
+  for (const [name, item] of value) members += `${members && ','}${JSON.stringify(name)}:${printExactJson(item)}`;
+  return `{${members}}`;
 }
 
 /** Returns a phrase such as "line 3, column 7". */

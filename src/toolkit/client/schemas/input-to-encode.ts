@@ -11,9 +11,8 @@
  *     other text                      encoded, or refused      stays in a program, and must otherwise be JSON that fits
  */
 import { isUtf8 } from 'node:buffer';
-import { runToCompletion } from '../../../base/steps.ts';
+import { isJson } from '../../json/exact-json.ts';
 import { QUOTE } from '../../json/json-literals.ts';
-import { assertJson, JsonLimitError, JsonSyntaxError } from '../../json/json-reader.ts';
 import { invalid } from '../../public/errors.ts';
 import { DEPTH_MAX, type ParsedSchema, SchemaError, ValueError } from '../../schema-formats/parsed-schema.ts';
 import type { EncodedRecord } from '../records/encoded-record.ts';
@@ -50,10 +49,11 @@ export function jsonForTopic(record: EncodedRecord, schema: TopicSchema, keepsTe
   if (isMapped && record.origin !== undefined && decodes(schema, bytes)) return null;
 
   const asString = (): Buffer => (isUtf8(bytes) ? Buffer.from(JSON.stringify(bytes.toString())) : bytes);
-  if (form === 'typed') return !parsed.isString || (bytes[0] === QUOTE && isJson(bytes)) ? bytes : asString();
+  if (form === 'typed')
+    return !parsed.isString || (bytes[0] === QUOTE && isJson(bytes, DEPTH_MAX)) ? bytes : asString();
   if (parsed.isString) return isUtf8(bytes) ? (json ?? asString()) : bytes;
   if (keepsText) return null;
-  return isJson(bytes) ? bytes : asString();
+  return isJson(bytes, DEPTH_MAX) ? bytes : asString();
 }
 
 function decodes({ parsed, message = '' }: TopicSchema, bytes: Buffer): boolean {
@@ -62,16 +62,6 @@ function decodes({ parsed, message = '' }: TopicSchema, bytes: Buffer): boolean 
     return true;
   } catch (error) {
     if (error instanceof ValueError || error instanceof SchemaError) return false;
-    throw error;
-  }
-}
-
-function isJson(text: Buffer): boolean {
-  try {
-    runToCompletion(assertJson(text, { depthMax: DEPTH_MAX }));
-    return true;
-  } catch (error) {
-    if (error instanceof JsonSyntaxError || error instanceof JsonLimitError) return false;
     throw error;
   }
 }

@@ -1,6 +1,6 @@
 /** JSON Schema, drafts 4 to 2020-12. A payload is the value's JSON text. */
 import { isUtf8 } from 'node:buffer';
-import { type Json, parseExactJson, printExactJson } from '../../json/exact-json.ts';
+import { isJson, type Json, parseExactJson, printExactJson } from '../../json/exact-json.ts';
 import { JsonLimitError, JsonSyntaxError } from '../../json/json-reader.ts';
 import {
   type ComparisonOptions,
@@ -21,7 +21,7 @@ import { jsonExample } from './example.ts';
 import { withSortedNames } from './json-values.ts';
 import { readDocument } from './read-document.ts';
 import type { SchemaDocument, SchemaNode } from './schema-node.ts';
-import { validateValue } from './validate-value.ts';
+import { isQuicklyAccepted, validateValue } from './validate-value.ts';
 
 /** Throws a SchemaError. */
 export function parseJsonSchema(source: SchemaSource): ParsedSchema {
@@ -61,8 +61,10 @@ class JsonSchema implements ParsedSchema {
   }
 
   encode(value: Json): EncodedValue {
-    validateValue(value, this.#root);
-    return { messagePath: Buffer.alloc(0), payload: Buffer.from(printExactJson(value)) };
+    const text = printExactJson(value);
+    // Only a lone surrogate is printed like this, and only the library refuses one in a name.
+    if (text.includes('\\ud') || !isQuicklyAccepted(value, this.#root)) validateValue(value, this.#root);
+    return { messagePath: Buffer.alloc(0), payload: Buffer.from(text) };
   }
 
   /** Serializers do not validate by default, so a payload that does not fit the schema is still shown. */
@@ -70,7 +72,8 @@ class JsonSchema implements ParsedSchema {
     if (bytes.length > DECODED_LENGTH_MAX) throw new ValueError('', `is longer than ${DECODED_LENGTH_MAX} bytes`);
     if (!isUtf8(bytes)) throw new ValueError('', 'is not valid JSON: it is not UTF-8 text');
     const json = bytes.toString();
-    parseJson(json, (problem) => new ValueError('', problem));
+    // The parser builds a tree, so it runs only to say at which line and column the text is wrong.
+    if (!isJson(bytes, DEPTH_MAX)) parseJson(json, (problem) => new ValueError('', problem));
     return { json };
   }
 }

@@ -3,7 +3,7 @@
  * schema. Each subschema is instead an `allOf` whose one entry is generated when the library reaches it. That is where
  * steps and depth are counted, references are followed, and patterns run on RE2.
  */
-import type { Schema } from '@cfworker/json-schema';
+import type { Schema, ValidationResult } from '@cfworker/json-schema';
 import { requireFrom } from '../../../base/require.ts';
 import { type Json, JsonNumber, type JsonObject } from '../../json/exact-json.ts';
 import { ValueError } from '../parsed-schema.ts';
@@ -19,6 +19,8 @@ type Library = typeof import('@cfworker/json-schema');
 let library: Library | undefined;
 
 const STEPS_MAX = 100_000;
+/** These are spent in vain on a value that is refused or needs more. */
+const QUICK_STEPS_MAX = STEPS_MAX / 10;
 /** The cost of checking a scalar without the library. */
 const SCALAR_STEPS = 0.25;
 const NESTING_MAX = 250;
@@ -39,24 +41,37 @@ export function validationBudget(): StepBudget {
   return new StepBudget({ stepsMax: STEPS_MAX, depthMax: NESTING_MAX }, overLimit);
 }
 
+/** Is many times faster than `validateValue`, which has the last word on a value that this does not accept. */
+export function isQuicklyAccepted(value: Json, root: SchemaNode): boolean {
+  const budget = new StepBudget({ stepsMax: QUICK_STEPS_MAX, depthMax: NESTING_MAX }, overLimit);
+  try {
+    return new Validation(budget).accepts(root, value);
+  } catch (error) {
+    if (error instanceof ValueError || error instanceof RangeError) return false;
+    throw error;
+  }
+}
+
 /** Throws a ValueError. */
 export function validateValue(value: Json, root: SchemaNode, budget = validationBudget()): void {
-  // scripts/build.js replaces this call, so that the library is in the bundle and still loads on first use.
-  library ??= requireFrom(import.meta.url)('@cfworker/json-schema') as Library;
-  const validation = new Validation(budget);
   try {
-    const { valid, errors } = library.validate(
-      validation.view(value),
-      validation.lazy(root, () => value),
-      '2020-12',
-      {},
-    );
+    const { valid, errors } = new Validation(budget).byLibrary(root, value);
     if (!valid) throw valueErrorOf(errors, value);
   } catch (error) {
     // The library passes lists of errors as arguments, and puts names into URIs.
     if (error instanceof RangeError) throw overLimit('the call stack');
     throw error instanceof URIError ? new ValueError('', 'has a property name that is not valid Unicode') : error;
   }
+}
+
+/** Whether `Validation.accepts` knows all of the schema's own keywords. */
+function isSimple({ isFalse, format, constraints }: SchemaNode): boolean {
+  if ((isFalse ?? format) !== undefined) return false;
+  if (constraints === undefined) return true;
+  const { counts, subschemas, prefixItems, patternProperties, dependentRequired, dependentSchemas } = constraints;
+  for (const keyword in subschemas) if (keyword !== 'additionalProperties') return false;
+  for (const keyword in counts) if (keyword !== 'minItems' && keyword !== 'maxItems') return false;
+  return (prefixItems ?? patternProperties ?? dependentRequired ?? dependentSchemas) === undefined;
 }
 
 class Validation {
@@ -68,6 +83,65 @@ class Validation {
 
   constructor(budget: StepBudget) {
     this.#budget = budget;
+  }
+
+  byLibrary(node: SchemaNode, value: Json): ValidationResult {
+    // scripts/build.js replaces this call, so that the library is in the bundle and still loads on first use.
+    library ??= requireFrom(import.meta.url)('@cfworker/json-schema') as Library;
+    const schema = this.lazy(node, () => value);
+    return library.validate(this.view(value), schema, '2020-12', {});
+  }
+
+  /** Applies the simple schemas itself, and asks the library about the others. */
+  accepts(given: SchemaNode, value: Json): boolean {
+    const node = resolved(given);
+    if (this.#isAcceptedScalar(node, value)) return true;
+    if (!isSimple(node)) return this.byLibrary(node, value).valid;
+
+    this.#enter(node);
+    this.#spendOn(value);
+    const { constraints } = node;
+    const isAccepted =
+      this.#passesCombinations(node, value) && (constraints === undefined || this.#meets(constraints, value));
+    this.#leave();
+    return isAccepted;
+  }
+
+  #passesCombinations(node: SchemaNode, value: Json): boolean {
+    const { ref, allOf, anyOf, oneOf } = node;
+    const matchCount = (parts: readonly SchemaNode[]): number =>
+      parts.reduce((count, part) => count + Number(this.accepts(part, value)), 0);
+    return (
+      (ref === undefined || this.accepts(this.#dynamicTarget(node) ?? ref, value)) &&
+      (allOf === undefined || matchCount(allOf) === allOf.length) &&
+      (anyOf === undefined || matchCount(anyOf) > 0) &&
+      (oneOf === undefined || matchCount(oneOf) === 1)
+    );
+  }
+
+  #meets(constraints: Constraints, value: Json): boolean {
+    if (!this.#hasTypeAndValue(constraints, value)) return false;
+    if (value instanceof Map) return this.#acceptsProperties(constraints, value);
+    return !Array.isArray(value) || this.#acceptsItems(constraints, value);
+  }
+
+  #hasTypeAndValue(constraints: Constraints, value: Json): boolean {
+    const type = typeOf(value);
+    const hasType = constraints.types?.some((name) => name === type || (name === 'number' && type === 'integer'));
+    return hasType !== false && exactProblem(value, constraints, this.#budget) === null;
+  }
+
+  #acceptsProperties(constraints: Constraints, value: JsonObject): boolean {
+    for (const [name, member] of value) {
+      for (const node of this.#schemasOfProperty(name, constraints)) if (!this.accepts(node, member)) return false;
+    }
+    return this.#firstMissing(constraints.required, value) === undefined;
+  }
+
+  #acceptsItems({ counts: { minItems, maxItems }, items }: Constraints, value: Json[]): boolean {
+    if (minItems !== undefined && value.length < Number(minItems.text)) return false;
+    if (maxItems !== undefined && value.length > Number(maxItems.text)) return false;
+    return items === undefined || value.every((item) => this.accepts(items, item));
   }
 
   /** Returns the value as the library expects it. Of a number, it only needs to know whether it is an integer. */
@@ -107,21 +181,27 @@ class Validation {
     const { isFalse, ref, allOf, anyOf, oneOf, format, constraints } = node;
     if ((isFalse ?? ref ?? allOf ?? oneOf ?? format) !== undefined) return false;
     if (constraints !== undefined) {
-      const { types, counts, subschemas } = constraints;
+      const { counts, subschemas } = constraints;
       if ((counts.minLength ?? counts.maxLength ?? subschemas.not ?? subschemas.if) !== undefined) return false;
       if (value instanceof JsonNumber) this.#spendOn(value);
-      const type = typeOf(value);
-      if (types?.some((name) => name === type || (name === 'number' && type === 'integer')) === false) return false;
-      if (exactProblem(value, constraints, this.#budget) !== null) return false;
+      if (!this.#hasTypeAndValue(constraints, value)) return false;
     }
     if (anyOf === undefined) return true;
     return !isBranch && anyOf.some((branch) => this.#isAcceptedScalar(resolved(branch), value, true));
   }
 
   *#apply(node: SchemaNode, value: Json): Generator<[number, Schema]> {
+    this.#enter(node);
+    yield [0, this.#schemaFor(node, value)];
+    this.#leave();
+  }
+
+  #enter(node: SchemaNode): void {
     this.#budget.enter();
     this.#scope.push(node.resource);
-    yield [0, this.#schemaFor(node, value)];
+  }
+
+  #leave(): void {
     this.#scope.pop();
     this.#budget.leave();
   }

@@ -1,5 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { parseExactJson } from '../../../../src/toolkit/json/exact-json.ts';
+import { readDocument } from '../../../../src/toolkit/schema-formats/json-schema/read-document.ts';
+import { isQuicklyAccepted } from '../../../../src/toolkit/schema-formats/json-schema/validate-value.ts';
 import { ValueError } from '../../../../src/toolkit/schema-formats/parsed-schema.ts';
 import { DRAFT_4, DRAFT_2019, DRAFT_2020, problemOf, type Source, schemaOf } from './support.ts';
 
@@ -92,6 +94,18 @@ test.each<[schema: Source, fitting: string, other: string, problem: string]>([
   expect([problemOf(schema, fitting), problemOf(schema, other)]).toEqual([null, problem]);
 });
 
+test.each<[schema: Source, fitting: string, other: string]>([
+  [{ minItems: 1, maxItems: 1 }, '[1]', '[1,2]'],
+  [{ items: { format: 'date' } }, '["2026-01-31"]', '["soon"]'],
+  [{ properties: { a: { maxProperties: 1 } } }, '{"a":{"b":1}}', '{"a":{"b":1,"c":2}}'],
+  [{ items: { oneOf: [{ required: ['a'] }, { minProperties: 2 }] } }, '[{"a":1}]', '[{"a":1,"b":2}]'],
+])('the first pass over %j accepts %s and not %s', (source, ...values) => {
+  const parse = (text: string) => parseExactJson(text, { depthMax: 9 });
+  const options = { references: new Map(), isLenient: false, limitsParts: true };
+  const { root } = readDocument(parse(JSON.stringify(source)), options);
+  expect(values.map((value) => isQuicklyAccepted(parse(value), root))).toEqual([true, false]);
+});
+
 test('a dynamic reference uses the outermost anchor', () => {
   const tree = schemaOf({
     $schema: DRAFT_2020,
@@ -140,5 +154,7 @@ describe('the work of a validation', () => {
 
   test('ends with an error for a name with an unpaired surrogate', () => {
     expect(problemOf(schemaOf({ additionalProperties: {} }), '{"\\ud800":1}')).toContain('not valid Unicode');
+    const union = schemaOf({ anyOf: [{ type: 'array', additionalProperties: {} }, {}] });
+    expect(problemOf(union, '{"\\ud800":1}')).toContain('not valid Unicode');
   });
 });
