@@ -24,25 +24,32 @@ import {
   writeScalars,
 } from './wire-fields.ts';
 
+/** A writer keeps its buffer, so that of a larger record is not reused. */
+const REUSED_BYTES_MAX = 64 * 1024;
+
+/** Growing a new writer's buffer costs more than encoding a small record. */
+let idleWriter: BinaryWriter | undefined;
+
 /** Throws a ValueError. */
-export function encodeRecord(catalog: Catalog, type: MessageType, value: Json): Buffer {
-  return new Encoder(catalog).encode(type, value, 0);
+export function encodeRecord(catalog: Catalog, type: MessageType, value: Json, depth = 0): Buffer {
+  const writer = idleWriter ?? new (wire().BinaryWriter)();
+  idleWriter = undefined;
+  new Encoder(catalog, writer).message(type, value, depth);
+  const bytes = bufferOf(writer.finish());
+  if (bytes.length <= REUSED_BYTES_MAX) idleWriter = writer;
+  return bytes;
 }
 
 class Encoder {
   readonly #catalog: Catalog;
-  readonly #writer: BinaryWriter = new (wire().BinaryWriter)();
+  readonly #writer: BinaryWriter;
 
-  constructor(catalog: Catalog) {
+  constructor(catalog: Catalog, writer: BinaryWriter) {
     this.#catalog = catalog;
+    this.#writer = writer;
   }
 
-  encode(type: MessageType, value: Json, depth: number): Buffer {
-    this.#message(type, value, depth);
-    return bufferOf(this.#writer.finish());
-  }
-
-  #message(type: MessageType, value: Json, depth: number): void {
+  message(type: MessageType, value: Json, depth: number): void {
     checkDepth(depth);
     const form = jsonFormOf(type);
     const object = form === null || form === 'any' ? value : objectOfForm(form, type, value);
@@ -78,9 +85,11 @@ class Encoder {
   }
 
   /** Returns each field with the name under which the object has it. */
-  #presentFields(type: MessageType, object: JsonObject): [Field, string][] {
+  #presentFields(type: MessageType, object: JsonObject): Iterable<[Field, string]> {
     const names = new Map<Field, string>();
-    const oneofs = new Map<string, string>();
+    let oneofs: Map<string, string> | undefined;
+    let lastNumber = 0;
+    let isSorted = true;
     for (const [name, value] of object) {
       if (name === UNKNOWN_MEMBER) continue;
       const field = this.#catalog.fieldNamed(type, name) ?? type.fieldsByJsonName.get(name);
@@ -94,7 +103,10 @@ class Encoder {
       }
       if (names.has(field)) throw new ValueError(`.${name}`, `is the same field as ${names.get(field)}`);
       names.set(field, name);
+      isSorted &&= field.number > lastNumber;
+      lastNumber = field.number;
       if (field.oneof === null) continue;
+      oneofs ??= new Map();
       if (oneofs.has(field.oneof)) {
         throw new ValueError(
           `.${name}`,
@@ -104,7 +116,7 @@ class Encoder {
       oneofs.set(field.oneof, name);
     }
     checkRequired(type, names);
-    return [...names].sort(([a], [b]) => a.number - b.number);
+    return isSorted ? names : [...names].sort(([a], [b]) => a.number - b.number);
   }
 
   #any(any: MessageType, object: JsonObject, depth: number): void {
@@ -139,7 +151,7 @@ class Encoder {
       throw refusal('which has a JSON form of its own, so that form must be the only other member, "value"');
     const encode = (): Buffer => {
       try {
-        return new Encoder(this.#catalog).encode(type, hasOwnForm ? members.get('value')! : members, depth);
+        return encodeRecord(this.#catalog, type, hasOwnForm ? members.get('value')! : members, depth);
       } catch (error) {
         rethrowAt(hasOwnForm ? '.value' : '', error);
       }
@@ -203,7 +215,7 @@ class Encoder {
 
   #value(field: Field, value: Json, depth: number, writesZero: boolean): void {
     const { type } = field;
-    if (isMessage(type)) writeMessage(this.#writer, field, () => this.#message(type, value, depth + 1));
+    if (isMessage(type)) writeMessage(this.#writer, field, () => this.message(type, value, depth + 1));
     else {
       const scalar = scalarOfJson(type, value);
       if (writesZero || !isZero(scalar)) writeScalars(this.#writer, field, [scalar]);

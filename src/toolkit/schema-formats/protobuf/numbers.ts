@@ -37,6 +37,7 @@ export function decimalText(unscaled: bigint, scale: number): string {
 
 /** Also accepts forms such as `1e3` and `5.0`. */
 export function parseInteger(text: string): bigint | null {
+  if (/^-?\d{1,20}$/.test(text)) return BigInt(text);
   const decimal = parseDecimal(text);
   if (decimal === null) return null;
   const { unscaled, scale } = decimal;
