@@ -43,9 +43,11 @@ export function recordDecoding({ session, output }: Context, flags: DecodeFlags)
     let group: RecordData[] = [];
     let length = 0;
     for (const record of records) {
-      const fields = await unlessAborted(decoder.decode(record), signal);
+      signal.throwIfAborted();
+      const pending = decoder.decode(record);
+      const fields = pending instanceof Promise ? await unlessAborted(pending, signal) : pending;
       if (failure !== null) throw failure;
-      group.push({ ...record, ...fields });
+      group.push(Object.assign(record, fields));
       length += decodedLength(fields);
       if (length < GROUP_LENGTH) continue;
       yield group;

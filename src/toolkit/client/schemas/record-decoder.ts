@@ -66,10 +66,10 @@ export class RecordDecoder {
     return this.#schemas.lookupMs + this.#otherLookupsMs;
   }
 
-  /** Rejects only if the session has ended, or the topic's settings cannot be requested. */
-  async decode(record: RecordContent): Promise<DecodedFields> {
-    if (this.#budget.isSpent()) await this.#budget.nextIteration();
-    return runTimeSliced(this.shownSteps(record), this.#budget);
+  /** Returns a promise only if it must wait. That rejects only if the session has ended, or the topic's settings cannot be requested. */
+  decode(record: RecordContent): DecodedFields | Promise<DecodedFields> {
+    const run = (): DecodedFields | Promise<DecodedFields> => runTimeSliced(this.shownSteps(record), this.#budget);
+    return this.#budget.isSpent() ? this.#budget.nextIteration().then(run) : run();
   }
 
   /** Returns a budget that also pauses steps until the schema that they need has been looked up. */
