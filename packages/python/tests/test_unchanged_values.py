@@ -44,3 +44,15 @@ def test_text_that_is_not_unicode_is_refused(ottla):
             ottla.produce("orders", [record])
     with fails("OTTLA_INVALID_ARGUMENT", "surrogate"):
         ottla.delete_group(text)
+
+
+def test_a_generator_may_reuse_its_dicts(ottla):
+    def numbered():
+        headers = {}
+        plain, with_headers = {}, {"value": "h", "headers": headers}
+        for number in "12":
+            plain["value"] = headers["n"] = number
+            yield from (plain, with_headers)
+
+    ottla.produce("reused", numbered())
+    assert [record.headers.get("n", record.text()) for record in ottla.records("reused")] == ["1", "1", "2", "2"]

@@ -4,7 +4,7 @@ import dataclasses
 import functools
 import json
 import math
-from collections.abc import Iterable, Mapping
+from collections.abc import Callable, Iterable, Mapping
 from datetime import datetime, timedelta
 from numbers import Integral
 from types import NoneType
@@ -71,7 +71,7 @@ def exact_settings(settings: Mapping[str, object] | None) -> Mapping[str, object
 
 def to_json(value: object, subject: str = "An argument") -> str:
     try:
-        text = json.dumps(value, separators=(",", ":"), allow_nan=False, ensure_ascii=False, default=_integer)
+        text = _ENCODER.encode(value)
         # This refuses a lone surrogate, which the broker would replace.
         text.encode()
     except (TypeError, ValueError) as error:
@@ -91,19 +91,36 @@ def _integer(value: object) -> int:
     raise TypeError(f"Object of type {type(value).__name__} is not JSON serializable")
 
 
+_ENCODER = json.JSONEncoder(separators=(",", ":"), allow_nan=False, ensure_ascii=False, default=_integer)
+
+
 def decode(kind: Any, value: Any) -> Any:
     """Builds the dataclasses in `kind` from parsed JSON. Unknown fields are ignored, and missing ones are None."""
-    if value is None:
-        return None
+    convert = None if value is None else _converter(kind)
+    return value if convert is None else convert(value)
+
+
+@functools.cache
+def _converter(kind: Any) -> Callable[[Any], Any] | None:
+    """Examining a type takes far longer than converting a value. Returns None if parsed JSON already has the type."""
     origin = get_origin(kind)
     if origin is list:
-        [item] = get_args(kind)
-        return [decode(item, each) for each in value]
+        convert = _converter(get_args(kind)[0])
+        return convert and (lambda value: [None if each is None else convert(each) for each in value])
     if origin is dict:
-        return {name: decode(get_args(kind)[1], each) for name, each in value.items()}
+        return lambda value: {name: decode(get_args(kind)[1], each) for name, each in value.items()}
     if origin is Union:
-        return decode(next(each for each in get_args(kind) if each is not NoneType), value)
-    if isinstance(kind, type) and dataclasses.is_dataclass(kind):
-        fields = dataclasses.fields(kind)
-        return kind(**{field.name: decode(field.type, value.get(camel_case(field.name))) for field in fields})
-    return value
+        return _converter(next(each for each in get_args(kind) if each is not NoneType))
+    if not (isinstance(kind, type) and dataclasses.is_dataclass(kind)):
+        return None
+    types: dict[str, Any] = {field.name: field.type for field in dataclasses.fields(kind)}
+    keys = [(name, camel_case(name)) for name in types]
+    nested = [name for name in types if _converter(types[name])]
+
+    def build(value: Mapping[str, Any]) -> object:
+        arguments = {name: value.get(key) for name, key in keys}
+        for name in nested:
+            arguments[name] = decode(types[name], arguments[name])
+        return kind(**arguments)
+
+    return build

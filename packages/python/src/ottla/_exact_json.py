@@ -24,7 +24,9 @@ def write_exact(value: object, subject: str, *, tagged: bool = True) -> str:
 
 def read_exact(text: str | None) -> Any:
     """A number with a fraction is a float, or a Decimal if a float would print other digits."""
-    return None if text is None else json.loads(text, parse_float=_fraction, parse_int=_integer)
+    if text is None:
+        return None
+    return (_DECODER if len(text) <= _INT_DIGITS_MAX else _LONG_DECODER).decode(text)
 
 
 def _text(value: object, tagged: bool = False) -> str:
@@ -56,12 +58,18 @@ def _name(name: object) -> str:
 
 
 def _fraction(text: str) -> float | Decimal:
+    if repr(number := float(text)) == text:
+        return number
     try:
         exact = Decimal(text)
     except ArithmeticError:
-        return float(text)
-    return float(text) if Decimal(repr(float(text))) == exact else exact
+        return number
+    return number if Decimal(repr(number)) == exact else exact
 
 
 def _integer(text: str) -> int | Decimal:
     return int(text) if len(text) <= _INT_DIGITS_MAX else Decimal(text)
+
+
+_DECODER = json.JSONDecoder(parse_float=_fraction)
+_LONG_DECODER = json.JSONDecoder(parse_float=_fraction, parse_int=_integer)

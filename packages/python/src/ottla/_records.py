@@ -2,10 +2,11 @@
 
 import json
 import re
-from base64 import b64decode, b64encode
+from base64 import b64encode
+from binascii import a2b_base64
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, field
-from typing import Any, Literal, TypedDict
+from typing import Any, Literal, TypedDict, TypeGuard
 
 from ._conversions import Time, decode, epoch_ms, to_json
 from ._errors import OttlaError, invalid_argument
@@ -15,7 +16,8 @@ from .models import RecordSchema
 _EXAMPLE = '{"key": "a", "value": {"total": 12}}'
 _SHOWN_LENGTH_MAX = 60
 # Matches every float that may have been rounded, which a schema's integer field refuses.
-_LARGE_FLOAT = re.compile(r"\d{16}\.|e\+1")
+# A pattern that begins with rare characters is several times faster.
+_LARGE_FLOAT = re.compile(r"[.+](?:(?<=\d{16}\.)|(?<=e\+)1)")
 
 
 class _RecordValue(TypedDict):
@@ -115,7 +117,17 @@ def encode_records(
     if isinstance(records, Mapping | str | bytes) or not isinstance(records, Iterable):
         raise invalid_argument(f"records must be a list, such as [{_EXAMPLE}], not {type(records).__name__}.")
     with_schema = [name for name, schema in (("key", key_schema), ("value", value_schema)) if schema is not None]
-    return [_encode(f"records[{index}]", record, with_schema) for index, record in enumerate(records)]
+    return [
+        dict(record) if not with_schema and _is_text(record) else _encode(f"records[{index}]", record, with_schema)
+        for index, record in enumerate(records)
+    ]
+
+
+def _is_text(record: object) -> TypeGuard[dict[str, Any]]:
+    """Such a record already has the form that is sent."""
+    if type(record) is not dict or "headers" in record or "timestamp" in record:
+        return False
+    return isinstance(record.get("value"), str) and isinstance(record.get("key", ""), str)
 
 
 def _encode(subject: str, record: NewRecord | Record, with_schema: Sequence[str]) -> dict[str, Any]:
@@ -163,7 +175,9 @@ def _copy_of(subject: str, record: Record, with_schema: Sequence[str]) -> NewRec
     return copy
 
 
-def _headers(subject: str, headers: object) -> list[dict[str, object]]:
+def _headers(subject: str, headers: object) -> object:
+    if type(headers) is dict and all(type(name) is type(value) is str for name, value in headers.items()):
+        return dict(headers)
     pairs = list(headers.items()) if isinstance(headers, Mapping) else headers
     if not isinstance(pairs, list | tuple) or not all(isinstance(p, list | tuple) and len(p) == 2 for p in pairs):
         raise invalid_argument(f"The headers of {subject} must be a dict, or a list of (name, value) pairs.")
@@ -193,7 +207,7 @@ def _content(subject: str, name: str, content: object) -> dict[str, str | None]:
 
 
 def _bytes(encoded: str | None) -> bytes | None:
-    return None if encoded is None else b64decode(encoded)
+    return None if encoded is None else a2b_base64(encoded)
 
 
 def _text(content: bytes | None) -> str | None:
