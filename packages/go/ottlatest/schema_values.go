@@ -49,12 +49,50 @@ func withTags(text json.RawMessage, value reflect.Value) (json.RawMessage, error
 		return fmt.Appendf(nil, `{"$ottlaBytes":%s}`, text), nil
 	case value.Kind() == reflect.String:
 		return text, checkUTF8(value.String())
-	case value.CanFloat() && text[0] != '"' && math.Abs(value.Float()) >= 1<<53 && math.Abs(value.Float()) <= 1<<64:
+	case value.CanFloat() && text[0] != '"' && mayBeRounded(value.Float()):
 		return fmt.Appendf(nil, `{"$ottlaNumber":"%.0f"}`, value.Float()), nil
-	case text[0] == '[' || text[0] == '{':
+	case (text[0] == '[' || text[0] == '{') && !isPlain(value, 0):
 		return itemsWithTags(text, value)
 	}
 	return text, nil
+}
+
+func mayBeRounded(number float64) bool {
+	return math.Abs(number) >= 1<<53 && math.Abs(number) <= 1<<64
+}
+
+// isPlain reports that a value certainly needs no tag, which saves parsing its text.
+func isPlain(value reflect.Value, depth int) bool {
+	// A field that json.Marshal ignores may lead to a cycle.
+	const depthMax = 64
+	if !value.IsValid() {
+		return true
+	}
+	if depth > depthMax || hasOwnForm(value) || isByteSlice(value) {
+		return false
+	}
+	switch value.Kind() {
+	case reflect.String:
+		return utf8.ValidString(value.String())
+	case reflect.Float32, reflect.Float64:
+		return !mayBeRounded(value.Float())
+	case reflect.Pointer, reflect.Interface:
+		return isPlain(value.Elem(), depth+1)
+	case reflect.Slice, reflect.Array, reflect.Map:
+		for key, item := range value.Seq2() {
+			if !isPlain(key, depth+1) || !isPlain(item, depth+1) {
+				return false
+			}
+		}
+	case reflect.Struct:
+		for field, item := range value.Fields() {
+			isWritten := (field.IsExported() || field.Anonymous) && field.Tag.Get("json") != "-"
+			if isWritten && !isPlain(item, depth+1) {
+				return false
+			}
+		}
+	}
+	return true
 }
 
 func hasOwnForm(value reflect.Value) bool {

@@ -142,3 +142,17 @@ func TestValuesKeepTheirTypesForASchema(t *testing.T) {
 		`{"$ottlaTime":"1970-01-01T00:00:00Z"},{"$ottlaNumber":"10000000000000000"},1]},"Raw":"a"}`)
 	contains(t, errorOf(jsonOf([]string{"\xff"})).Error(), "not UTF-8")
 }
+
+func TestOneValueInPlainDataKeepsItsType(t *testing.T) {
+	type link struct {
+		*link
+		Item any
+	}
+	for tag, item := range map[string]any{"$ottlaBytes": []byte("hi"), "$ottlaTime": time.Unix(0, 0), "$ottlaNumber": 1e16} {
+		value := &link{Item: map[string][1]any{"a": {item}}}
+		contains(t, string(must(jsonOf(value))), tag)
+		value.link = value
+		contains(t, string(must(jsonOf(value))), tag)
+	}
+	contains(t, errorOf(jsonOf(map[string]int{"\xff": 1})).Error(), "not UTF-8")
+}

@@ -23,6 +23,14 @@ final class JsonBinder {
     String value();
   }
 
+  /** Looking up a record's components takes far longer than creating the record. */
+  private static final ClassValue<RecordComponent[]> COMPONENTS = new ClassValue<>() {
+    @Override
+    protected RecordComponent[] computeValue(Class<?> type) {
+      return type.getRecordComponents();
+    }
+  };
+
   private JsonBinder() {}
 
   static <T> T bind(Object json, Class<T> type) {
@@ -71,7 +79,7 @@ final class JsonBinder {
   }
 
   private static Object toRecord(Map<?, ?> fields, Class<?> type) {
-    RecordComponent[] components = type.getRecordComponents();
+    RecordComponent[] components = COMPONENTS.get(type);
     Class<?>[] types = new Class<?>[components.length];
     Object[] values = new Object[components.length];
     for (int i = 0; i < components.length; i++) {
