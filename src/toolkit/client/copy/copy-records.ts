@@ -20,7 +20,7 @@ import { assertTopicName } from '../topic-names.ts';
 import { type CopyProgress, decodeCursor, encodeCursor, type UnreadRange } from './copy-cursor.ts';
 import { copyNotes } from './copy-notes.ts';
 import { CopyWriter } from './copy-writer.ts';
-import { type Chunk, RangeReader } from './range-reader.ts';
+import { RangeReader } from './range-reader.ts';
 
 type Query = Input<'copyRecords'>;
 
@@ -152,20 +152,13 @@ async function copyStep(
   const isInRange = ({ timestamp }: RecordData): boolean => timestamp >= Number(since) && timestamp < Number(until);
   // Every step of a merge must first fetch all partitions, so its time begins when it makes progress.
   let deadlineMs = merges && ranges.length > 1 ? Number.POSITIVE_INFINITY : session.clock.monotonicMs() + stepMs;
-  const read = (): Promise<Chunk> => reader.read(spreads ? writer.partitionCount : 1);
-  const readsAhead = (query.max ?? query.stepMs) === undefined;
-  let ahead: Promise<Chunk> | undefined;
   do {
-    const chunk = await (ahead ?? read());
-    const { records } = chunk;
+    const records = await reader.read(spreads ? writer.partitionCount : 1);
     const readAtMs = session.clock.monotonicMs();
     const inRange = (query.since ?? query.until) === undefined ? records : records.filter(isInRange);
     const matches = (await matcher.select(inRange)).slice(0, max - progress.copied);
-    ahead = readsAhead ? read() : undefined;
-    // The copy may end before it needs that chunk.
-    ahead?.catch(() => undefined);
     await writer.write(matches, progress);
-    const { scanned, deletions } = reader.advance(chunk);
+    const { scanned, deletions } = reader.advance();
     progress.copied += matches.length;
     progress.scanned += scanned;
     for (const field of FIELDS)

@@ -24,12 +24,6 @@ interface Queue {
   readonly gaps: { readonly offset: number; readonly endOffset: number }[];
 }
 
-export interface Chunk {
-  readonly records: readonly RecordData[];
-  /** The offset at which each range continues after these records. */
-  readonly ends: readonly number[];
-}
-
 /** Each partition of a write costs the broker an append, so a chunk for many partitions has more records. */
 const CHUNK = { records: 5000, recordsPerPartition: 200 } as const;
 /**
@@ -80,7 +74,7 @@ export class RangeReader {
    * Returns the records of the next write, which spreads them over `partitionCount` partitions. There may be none, as
    * after a run of aborted transactions.
    */
-  async read(partitionCount = 1): Promise<Chunk> {
+  async read(partitionCount = 1): Promise<RecordData[]> {
     const chunk: RecordData[] = [];
     let bytes = 0;
     const countMin = CHUNK.recordsPerPartition * (partitionCount - 1);
@@ -98,16 +92,15 @@ export class RangeReader {
         else this.#mustFetch = this.#merges && isUnfetched(queue);
       } else if ((!this.#merges && chunk.length > countMin) || !(await this.#fetch(bytes))) break;
     }
-    const ends = Array.from(this.#queues.values(), (queue) => queue.records.at(-1)?.offset ?? queue.fetchOffset);
-    return { records: chunk, ends };
+    return chunk;
   }
 
-  /** Moves the ranges past everything that the chunk has or skips. The next chunk may have been read already. */
-  advance({ ends }: Chunk): { scanned: number; deletions: Deletion[] } {
+  /** Moves the ranges past everything that `read` has returned or skipped. */
+  advance(): { scanned: number; deletions: Deletion[] } {
     let scanned = 0;
     const deletions: Deletion[] = [];
-    for (const [index, { partition, range, gaps }] of [...this.#queues.values()].entries()) {
-      const next = Math.max(range.offset, ends[index]!);
+    for (const [partition, { range, records, fetchOffset, gaps }] of this.#queues) {
+      const next = Math.max(range.offset, records.at(-1)?.offset ?? fetchOffset);
       for (const gap of gaps) {
         const offset = Math.max(gap.offset, range.offset);
         const count = Math.min(gap.endOffset, next) - offset;
