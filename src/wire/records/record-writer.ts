@@ -28,6 +28,8 @@ interface HeaderInput {
   readonly value: Buffer | null;
 }
 
+const NO_KEYS: readonly Buffer[] = [];
+
 /** Builds a batch. It reserves space for the batch header, and appends the records after that space. */
 export class RecordWriter {
   recordCount = 0;
@@ -45,14 +47,10 @@ export class RecordWriter {
     value: Buffer | null,
     headers: readonly HeaderInput[],
   ): void {
-    const keys: Buffer[] = [];
+    const keys = headers.length === 0 ? NO_KEYS : headers.map((each) => Buffer.from(each.key));
     let size = 1 + varlongSize(timestampDelta) + varintSize(offsetDelta) + bytesSize(key) + bytesSize(value);
     size += varintSize(headers.length);
-    for (const { key: name, value: bytes } of headers) {
-      const nameBytes = Buffer.from(name, 'utf8');
-      keys.push(nameBytes);
-      size += bytesSize(nameBytes) + bytesSize(bytes);
-    }
+    for (let i = 0; i < headers.length; i++) size += bytesSize(keys[i]!) + bytesSize(headers[i]!.value);
     this.#begin(size, timestampDelta, offsetDelta);
     this.#bytes(key);
     this.#bytes(value);
@@ -198,10 +196,10 @@ function bytesSize(bytes: Buffer | null): number {
   return bytes === null ? 1 : varintSize(bytes.length) + bytes.length;
 }
 
-function varintSize(value: number): number {
-  const rest = ((value << 1) ^ (value >> 31)) >>> 0;
+export function varintSize(value: number): number {
+  const rest = (value << 1) ^ (value >> 31);
   // Each byte of a varint holds seven bits. The `| 1` makes the value 0 count as one byte.
-  return Math.ceil((32 - Math.clz32(rest | 1)) / 7);
+  return ((38 - Math.clz32(rest | 1)) / 7) | 0;
 }
 
 function varlongSize(value: Long): number {

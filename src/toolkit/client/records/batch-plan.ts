@@ -3,6 +3,7 @@
 import { quoted } from '../../../base/phrases.ts';
 import { CHEAP_ITEMS_PER_STEP, type Steps } from '../../../base/steps.ts';
 import { type CompressionType, RECORD_BATCH_OVERHEAD } from '../../../wire/records/record-batch.ts';
+import { varintSize } from '../../../wire/records/record-writer.ts';
 import { buildBatch, type RecordInput } from '../../../wire/records/records.ts';
 import { TestkitError } from '../../public/errors.ts';
 import type { Partitioner } from '../../public/schemas.ts';
@@ -171,9 +172,4 @@ function contentSize({ key, value, headers }: EncodedRecord): number {
 
 function withLength(bytes: number): number {
   return varintSize(bytes) + bytes;
-}
-
-/** The size of a number that is not negative. Zigzag encoding adds one bit, and each byte holds seven. */
-function varintSize(value: number): number {
-  return Math.ceil((33 - Math.clz32(value)) / 7);
 }
