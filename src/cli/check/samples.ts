@@ -22,7 +22,7 @@ const DEFAULT_NAME = 'The default input';
 
 export function sampleSource(flags: Flags): SampleSource {
   const ofValue = (json: string, message: string | undefined): Sample => {
-    const { headers } = recordParser({ header: flags.header ?? [] }, false)(Buffer.from(json), DEFAULT_NAME)!;
+    const { headers } = recordParser({ header: flags.header ?? [] }, false, () => DEFAULT_NAME)(Buffer.from(json), 1)!;
     const valueInput = { form: 'decoded', ...(message !== undefined && { message }) } as const;
     // As in the default input, no two values have the same id.
     const record = (id: string) => ({
@@ -41,10 +41,9 @@ export function sampleSource(flags: Flags): SampleSource {
 
 async function readSamples(flags: Flags, hasValueSchema: boolean): Promise<Sample[]> {
   const { input, value = '{"id":"{id}"}', header = [] } = flags;
-  const parse = recordParser({ header, json: input !== undefined }, hasValueSchema);
   const samples: Sample[] = [];
   const add = (piece: Buffer, name: string): void => {
-    const record = parse(piece, name);
+    const record = recordParser({ header, json: input !== undefined }, hasValueSchema, () => name)(piece, 1);
     if (record !== null) samples.push({ name, withId: (id) => withId(record, id, flags) });
   };
   if (input === undefined) add(Buffer.from(value), flags.value === undefined ? DEFAULT_NAME : '--value');

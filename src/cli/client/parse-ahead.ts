@@ -2,10 +2,10 @@
 import { Readable } from 'node:stream';
 import type { EncodedRecord } from '../../toolkit/client/records/encoded-record.ts';
 
-export interface NumberedRecord {
-  /** The position of the record's line or piece in the input, from 1. */
-  readonly number: number;
-  readonly record: EncodedRecord;
+export interface NumberedRecords {
+  readonly records: EncodedRecord[];
+  /** The position of each record's line or piece in the input, from 1. */
+  readonly numbers: number[];
 }
 
 /** Returns null for a piece that holds no record. */
@@ -24,33 +24,37 @@ export async function* parseAhead<Piece>(
   chunks: AsyncIterable<readonly Piece[]> | Iterable<readonly Piece[]>,
   parse: PieceParser<Piece>,
   partitionCount = 1,
-): AsyncGenerator<NumberedRecord[]> {
+): AsyncGenerator<NumberedRecords> {
   const failures: unknown[] = [];
-  async function* parsedChunks(): AsyncGenerator<NumberedRecord[]> {
-    let records: NumberedRecord[] = [];
+  let parsed: NumberedRecords = { records: [], numbers: [] };
+  /** Yields after each chunk, so that the stream limits the chunks in `parsed`. */
+  async function* parseChunks(): AsyncGenerator<true> {
     let number = 0;
     try {
       for await (const pieces of chunks) {
         for (const piece of pieces) {
-          const parsed = parse(piece, ++number);
-          const record = parsed instanceof Promise ? await parsed : parsed;
-          if (record !== null) records.push({ number, record });
+          const pending = parse(piece, ++number);
+          const record = pending instanceof Promise ? await pending : pending;
+          if (record === null) continue;
+          parsed.records.push(record);
+          parsed.numbers.push(number);
         }
-        yield records;
-        records = [];
+        yield true;
       }
     } catch (failure) {
       // A stream that fails discards what it holds.
       failures.push(failure);
-      yield records;
+      yield true;
     }
   }
 
   const highWaterMark = Math.min(CHUNKS_AHEAD_MAX, Math.max(CHUNKS_AHEAD, Math.ceil(partitionCount / 4)));
-  const queue = Readable.from(parsedChunks(), { highWaterMark });
-  for await (const first of queue) {
-    const rest: NumberedRecord[][] = Array.from({ length: queue.readableLength }, () => queue.read());
-    yield (first as NumberedRecord[]).concat(...rest);
+  const queue = Readable.from(parseChunks(), { highWaterMark });
+  for await (const _ of queue) {
+    while (queue.readableLength > 0) queue.read();
+    const taken = parsed;
+    parsed = { records: [], numbers: [] };
+    yield taken;
   }
   if (failures.length > 0) throw failures[0];
 }

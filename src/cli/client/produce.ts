@@ -4,8 +4,10 @@ import { type Command, InvalidArgumentError, Option } from 'commander';
 import { BINARY_FORMATS } from '../../base/binary-formats.ts';
 import { errorMessage } from '../../base/error-text.ts';
 import { counted, quoted } from '../../base/phrases.ts';
+import type { EncodedRecord } from '../../toolkit/client/records/encoded-record.ts';
 import { Producer } from '../../toolkit/client/records/producer.ts';
 import { afterLookups } from '../../toolkit/client/schemas/registered-messages.ts';
+import { mayCarryId } from '../../toolkit/client/schemas/schema-ids.ts';
 import { hasSchema } from '../../toolkit/control-api/seeds/seed.ts';
 import { TestkitError } from '../../toolkit/public/errors.ts';
 import type { RecordPosition } from '../../toolkit/public/records.ts';
@@ -161,34 +163,34 @@ async function writeAll(
   if (flags.tombstone === true) warnOfStrayTombstones(context, partitioner);
 
   const hasValueSchema = encoder.schemaOf('value') !== undefined;
-  const parseText = recordParser(flags, hasValueSchema);
+  const parseText = recordParser(flags, hasValueSchema, (number) => input.nameOf(number));
   const warnOfSchemaId = schemaIdWarner(output, flags);
   const warnOfExpiry = expiryWarner(context, topic);
   const input: Input =
     values.length > 0
       ? { pieces: [values.map((value) => Buffer.from(value))], nameOf: numbered('value') }
       : await splitStandardInput(context, flags, hasValueSchema);
-  const parse: PieceParser<Buffer> = (piece, number) => {
-    const name = input.nameOf(number);
-    const given = parseText(piece, name);
-    if (given === null) return null;
-    return afterLookups(() => {
+  const encoded = (given: EncodedRecord, name: string): EncodedRecord | Promise<EncodedRecord> =>
+    afterLookups(() => {
       const written = encoder.encode(given, 0, name);
       warnOfSchemaId({ given, written }, name);
       return written;
     });
+  const parse: PieceParser<Buffer> = (piece, number) => {
+    const given = parseText(piece, number);
+    if (given === null || !(encoder.mayAffect(given) || mayCarryId(given))) return given;
+    return encoded(given, input.nameOf(number));
   };
 
   let written = 0;
   try {
-    for await (const parsed of parseAhead(input.pieces, parse, partitions.length)) {
-      if (parsed.length === 0) continue;
-      const records = parsed.map(({ record }) => record);
-      const nameOf = (index: number): string => input.nameOf(parsed[index]!.number);
+    for await (const { records, numbers } of parseAhead(input.pieces, parse, partitions.length)) {
+      if (records.length === 0) continue;
+      const nameOf = (index: number): string => input.nameOf(numbers[index]!);
       const positions = await producer.send({ topic, records, nameOf });
       written += records.length;
 
-      await warnOfExpiry(records, nameOf);
+      if (flags.json === true || flags.timestamp !== undefined) await warnOfExpiry(records, nameOf);
       if (output.isJson) await output.print(positions.map(positionLine).join(''));
       if (values.length === 0 && context.input().isTTY !== true) output.progress(`Wrote ${counted(written, 'record')}`);
     }

@@ -27,18 +27,21 @@ export interface InputFlags extends ProduceOptions, FormatFlags {
   keepPartitions?: boolean;
 }
 
-/** Returns null for a line that holds no record. Throws a TestkitError that begins with `name`, such as "line 3". */
-export type RecordParser = (piece: Buffer, name: string) => EncodedRecord | null;
+/** Returns null for a line that holds no record. Throws a TestkitError that begins with the piece's name. */
+export type RecordParser = (piece: Buffer, number: number) => EncodedRecord | null;
+/** Names a piece, as in "line 3". */
+type NameOf = (number: number) => string;
 
 /** `hasValueSchema` says whether a schema encodes the values, whether or not the flags name it. */
-export function recordParser(flags: InputFlags, hasValueSchema: boolean): RecordParser {
+export function recordParser(flags: InputFlags, hasValueSchema: boolean, nameOf: NameOf): RecordParser {
   const { keyFormat, valueFormat } = flags;
-  const parse = unformattedParser(flags, hasValueSchema);
+  const parse = unformattedParser(flags, hasValueSchema, nameOf);
   if ((keyFormat ?? valueFormat) === undefined) return parse;
   const skipsBlank = valueFormat !== undefined && valueFormat !== 'hex' && valueFormat !== 'base64';
-  return (piece, name) => {
-    const record = parse(piece, name);
+  return (piece, number) => {
+    const record = parse(piece, number);
     if (record === null || (skipsBlank && record.value !== null && piece.toString().trim() === '')) return null;
+    const name = nameOf(number);
     return withFormat(withFormat(record, 'key', keyFormat, name), 'value', valueFormat, name);
   };
 }
@@ -56,7 +59,7 @@ function withFormat(
 }
 
 /** A key or value that has a format is still its text. */
-function unformattedParser(flags: InputFlags, hasValueSchema: boolean): RecordParser {
+function unformattedParser(flags: InputFlags, hasValueSchema: boolean, nameOf: NameOf): RecordParser {
   const headers = (flags.header ?? []).map(
     ([name, value]) =>
       [name, fromFormat(Buffer.from(value), flags.headerFormat?.get(name), '--header: the value')] as const,
@@ -65,49 +68,49 @@ function unformattedParser(flags: InputFlags, hasValueSchema: boolean): RecordPa
   const overrides = { ...key, ...given({ partition: flags.partition, timestamp: flags.timestamp }) };
   const hasOverrides = Object.keys(overrides).length > 0;
   if (flags.json !== true) {
-    const parse = hasValueSchema ? jsonValueParser(flags) : textParser(flags);
-    return (piece, name) => {
-      const parsed = parse(piece, name);
+    const parse = hasValueSchema ? jsonValueParser(flags, nameOf) : textParser(flags, nameOf);
+    return (piece, number) => {
+      const parsed = parse(piece, number);
       if (parsed === null) return null;
       const record = { key: parsed.key, value: parsed.value, headers, keyInput: TYPED, valueInput: TYPED };
       return hasOverrides ? Object.assign(record, overrides) : record;
     };
   }
   const addsNothing = headers.length === 0 && !hasOverrides;
-  return (piece, name) => {
-    const record = jsonRecord(piece, name, flags);
+  return (piece, number) => {
+    const record = jsonRecord(piece, nameOf(number), flags);
     return record === null || addsNothing
       ? record
       : { ...record, headers: [...record.headers, ...headers], ...overrides };
   };
 }
 
-type TextParser = (piece: Buffer, name: string) => Pick<EncodedRecord, 'key' | 'value'> | null;
+type TextParser = (piece: Buffer, number: number) => Pick<EncodedRecord, 'key' | 'value'> | null;
 
-function textParser(flags: InputFlags): TextParser {
+function textParser(flags: InputFlags, nameOf: NameOf): TextParser {
   const [separator, nullMarker] = [bytesOf(flags.keySeparator), bytesOf(flags.null)];
   const needle = separator && needleOf(separator);
   const orNull = (bytes: Buffer) => (nullMarker?.equals(bytes) === true ? null : bytes);
-  return (piece, name) => {
+  return (piece, number) => {
     if (flags.tombstone === true)
       return flags.key === undefined && piece.length === 0 ? null : { key: piece, value: null };
     if (separator === undefined) return { key: null, value: orNull(piece) };
     const end = piece.indexOf(needle!);
     if (end < 0 && piece.toString().trim() === '') return null;
-    if (end < 0) throw invalid(name, `there is no key separator ${quoted(separator.toString())}.`);
+    if (end < 0) throw invalid(nameOf(number), `there is no key separator ${quoted(separator.toString())}.`);
     return { key: orNull(piece.subarray(0, end)), value: orNull(piece.subarray(end + separator.length)) };
   };
 }
 
 /** As with `--json`, a blank line is no record, and the value `null` is a tombstone. */
-function jsonValueParser(flags: InputFlags): TextParser {
-  const parse = textParser(flags);
-  return (piece, name) => {
-    const record = parse(piece, name);
+function jsonValueParser(flags: InputFlags, nameOf: NameOf): TextParser {
+  const parse = textParser(flags, nameOf);
+  return (piece, number) => {
+    const record = parse(piece, number);
     if (record === null || record.value === null) return record;
     const text = record.value.toString().trim();
     if (text === '{')
-      throw invalid(name, `a value must be on one line. Use "jq -c .", or --delimiter '' for one value.`);
+      throw invalid(nameOf(number), `a value must be on one line. Use "jq -c .", or --delimiter '' for one value.`);
     if (text === '' && record.key === null) return null;
     return text === 'null' ? { key: record.key, value: null } : record;
   };

@@ -51,6 +51,10 @@ export function needleOf(bytes: Buffer): Buffer | number {
 /** Yields the lines of a text file without the CR of a CRLF. */
 export async function* textLines(input: AsyncIterable<Buffer>): AsyncGenerator<Buffer[]> {
   for await (const lines of splitInput(input, Buffer.from('\n'))) {
-    yield lines.map((line) => (line[line.length - 1] === CARRIAGE_RETURN ? line.subarray(0, -1) : line));
+    for (let index = 0; index < lines.length; index++) {
+      const line = lines[index]!;
+      if (line.length > 0 && line[line.length - 1] === CARRIAGE_RETURN) lines[index] = line.subarray(0, -1);
+    }
+    yield lines;
   }
 }

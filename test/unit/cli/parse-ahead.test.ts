@@ -12,7 +12,7 @@ it('yields the records before a failure, and numbers the pieces that hold none',
   };
   const readAll = async () => {
     for await (const parsed of parseAhead([['a', ''], ['late'], ['b', 'bad', 'c'], ['d']], parse)) {
-      numbers.push(...parsed.map(({ number }) => number));
+      numbers.push(...parsed.numbers);
       await setImmediate();
     }
   };
@@ -26,10 +26,10 @@ it('reads a limited amount ahead of a write, and then yields all of it at once',
     for (;;) yield [readCount++];
   }
   const parsed = parseAhead(endless(), () => record);
-  const first = (await parsed.next()).value;
+  const first = (await parsed.next()).value.records;
   await setImmediate();
   const aheadCount = readCount - first.length;
   expect(aheadCount).toSatisfy((count) => count > 10 && count < 20);
-  expect((await parsed.next()).value.length).toBeGreaterThanOrEqual(aheadCount - 1);
+  expect((await parsed.next()).value.records.length).toBeGreaterThanOrEqual(aheadCount - 1);
   await parsed.return(undefined);
 });

@@ -1,10 +1,11 @@
 /** Writes the console producer's records as a Java producer with the same settings would. */
 import { pause } from '../../../base/abortable-waits.ts';
 import { loneBatchSizeOf } from '../../../toolkit/client/records/batch-plan.ts';
+import type { EncodedRecord } from '../../../toolkit/client/records/encoded-record.ts';
 import { type PreparedWrite, Producer } from '../../../toolkit/client/records/producer.ts';
 import { invalid, TestkitError } from '../../../toolkit/public/errors.ts';
 import { compressionTypes, RECORD_BATCH_OVERHEAD } from '../../../wire/records/record-batch.ts';
-import type { NumberedRecord } from '../../client/parse-ahead.ts';
+import type { NumberedRecords } from '../../client/parse-ahead.ts';
 import type { Connection } from '../tool-connection.ts';
 import { choiceOf, countOf, refuseProperties } from './properties.ts';
 
@@ -67,13 +68,14 @@ export class LineWriter {
     this.#stickyIndex = isRoundRobin ? 0 : session.random.nextInt(2 ** 30);
   }
 
-  async write(lines: readonly NumberedRecord[], interrupted: AbortSignal): Promise<void> {
-    if (lines.length === 0) return;
+  async write({ records, numbers }: NumberedRecords, interrupted: AbortSignal): Promise<void> {
+    if (records.length === 0) return;
     const { topic, isSync, onRefused } = this.#options;
     const { partitions } = (await this.#producer.targets([topic]))[0]!.metadata;
     const led = partitions.filter(({ leaderId }) => leaderId >= 0).map(({ partitionIndex }) => partitionIndex);
-    const pending: NumberedRecord[] = [];
-    for (const { number, record } of lines) {
+    const pending: NumberedRecords = { records: [], numbers: [] };
+    for (const [index, record] of records.entries()) {
+      const number = numbers[index]!;
       // With --sync, the lines that were parsed ahead can take minutes.
       if (isSync) interrupted.throwIfAborted();
       const bytes = loneBatchSizeOf(record);
@@ -89,14 +91,12 @@ export class LineWriter {
       }
       const isHashed = record.key !== null && !this.#ignoresKeys;
       const { key, value, headers } = record;
-      pending.push({
-        number,
-        record: isHashed ? record : { key, value, headers, partition: this.#stickyPartition(led, bytes) },
-      });
+      pending.records.push(isHashed ? record : { key, value, headers, partition: this.#stickyPartition(led, bytes) });
+      pending.numbers.push(number);
       if (isSync && this.#lingerMs > 0) await pause(this.#session, this.#lingerMs);
-      if (isSync) await this.#send(pending.splice(0));
+      if (isSync) await this.#send(pending.records.splice(0), pending.numbers.splice(0));
     }
-    await this.#send(pending);
+    await this.#send(pending.records, pending.numbers);
   }
 
   #stickyPartition(partitions: readonly number[], batchBytes: number): number {
@@ -109,24 +109,20 @@ export class LineWriter {
     return partition;
   }
 
-  async #send(lines: readonly NumberedRecord[]): Promise<void> {
-    if (lines.length === 0) return;
+  async #send(records: readonly EncodedRecord[], numbers: readonly number[]): Promise<void> {
+    if (records.length === 0) return;
     const { topic, onRefused } = this.#options;
-    const input = {
-      topic,
-      records: lines.map(({ record }) => record),
-      nameOf: (index: number) => `line ${lines[index]!.number}`,
-    };
+    const input = { topic, records, nameOf: (index: number) => `line ${numbers[index]}` };
     let write: PreparedWrite;
     try {
       write = await this.#producer.prepare([input]);
     } catch (error) {
       if (!(error instanceof TestkitError && error.code === 'OTTLA_INVALID_ARGUMENT')) throw error;
-      if (lines.length === 1) return onRefused(error);
+      if (records.length === 1) return onRefused(error);
       // Nothing has been written, so halving finds the refused records without repeating any other.
-      const half = Math.floor(lines.length / 2);
-      await this.#send(lines.slice(0, half));
-      return this.#send(lines.slice(half));
+      const half = Math.floor(records.length / 2);
+      await this.#send(records.slice(0, half), numbers.slice(0, half));
+      return this.#send(records.slice(half), numbers.slice(half));
     }
     await write();
   }

@@ -7,6 +7,7 @@
 import type { RecordData } from '../../public/records.ts';
 
 export type RecordField = 'key' | 'value';
+type NewBytes = Pick<RecordData, RecordField> & { readonly headers: RecordData['rawHeaders'] };
 
 export const ID_HEADERS = { key: '__key_schema_id', value: '__value_schema_id' } as const;
 /** The bytes that both header names end with. */
@@ -43,14 +44,16 @@ export function framedPayload(
  * Returns the id in a new record's bytes, which has a meaning only in one registry. A GUID names the same schema
  * everywhere, and a key of eight bytes is more likely to be a Java Long.
  */
-export function carriedId(
-  field: RecordField,
-  record: Pick<RecordData, RecordField> & { readonly headers: RecordData['rawHeaders'] },
-): number | null {
+export function carriedId(field: RecordField, record: NewBytes): number | null {
   const bytes = field === 'key' ? record.key : record.value;
   if (bytes === null || (field === 'key' && bytes.length === 8)) return null;
   const framed = framedPayload(field, bytes, record.headers);
   return typeof framed !== 'string' && typeof framed?.schema === 'number' ? framed.schema : null;
+}
+
+/** A quick test that spares most records `carriedId`. */
+export function mayCarryId({ key, value, headers }: NewBytes): boolean {
+  return headers.length > 0 || key?.[0] === ID_MAGIC || value?.[0] === ID_MAGIC;
 }
 
 export function idPrefix(id: number): Buffer {
