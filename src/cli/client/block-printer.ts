@@ -41,14 +41,18 @@ export class BlockPrinter<Item extends RecordData> {
   }
 
   /** Ends early if the records are revoked. The records before one that cannot be formatted are printed. */
-  async print(records: readonly Item[], options: PrintOptions): Promise<void> {
+  print(records: readonly Item[], options: PrintOptions): Promise<void> {
+    return unlessAborted(this.#print(records, options), options.interrupted);
+  }
+
+  async #print(records: readonly Item[], options: PrintOptions): Promise<void> {
     const isMember = options.receipt !== undefined;
     const bytesMax = BLOCK_BYTES_MAX[isMember ? 'member' : 'other'];
     let block = new Block(bytesMax);
     try {
       for (const record of records) {
         const formatted = this.#format(record);
-        const parts = formatted instanceof Promise ? await unlessAborted(formatted, options.interrupted) : formatted;
+        const parts = formatted instanceof Promise ? await formatted : formatted;
         const size = sizeOf(parts);
         if (block.size + size > bytesMax || (isMember && this.count < SINGLE_RECORDS)) {
           const full = block;
@@ -73,7 +77,7 @@ export class BlockPrinter<Item extends RecordData> {
     stopped?.throwIfAborted();
     if (receipt?.isRevoked() === true) return;
 
-    await unlessAborted(this.#output.write(block.bytes), interrupted);
+    await this.#output.write(block.bytes);
     this.count += records.length;
     for (let index = 0; receipt !== undefined && index < records.length; index++) {
       const [record, next] = [records[index]!, records[index + 1]];
