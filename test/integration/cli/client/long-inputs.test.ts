@@ -2,6 +2,7 @@ import { once } from 'node:events';
 import { PassThrough, Readable } from 'node:stream';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { Output } from '../../../../src/cli/client/output.ts';
+import { Reader } from '../../../../src/toolkit/client/records/reader.ts';
 import { clientCli, outputOf } from '../../../support/clients/client-cli.ts';
 import { startTestkit } from '../../../support/clusters/front-ends.ts';
 import { seededRandom } from '../../../support/disks/logs.ts';
@@ -18,6 +19,11 @@ it('writes an input of many chunks in order, with progress, and prints it again 
   expect(progress).toHaveBeenLastCalledWith(expect.stringMatching(/^Wrote 20,?000 records$/));
   expect(await outputOf(cli('consume lines --until-end --group all'))).toBe(chunks.join(''));
   expect((await kafka.group('all')).partitions).toMatchObject([{ committedOffset: 20_000 }]);
+
+  await outputOf(cli('copy lines backup'));
+  expect(progress).toHaveBeenLastCalledWith('Read 20000 of 20000 offsets (100%): 20000 copied');
+  await outputOf(cli('consume lines --until-end --search absent'));
+  expect(progress).toHaveBeenLastCalledWith(expect.stringMatching(/^Searched 20,?000 .*: 0 found/));
 });
 
 it('copies many partitions in the order of a plain read, although it refills them in parts', async () => {
@@ -37,6 +43,18 @@ it('copies many partitions in the order of a plain read, although it refills the
   await outputOf(clientCli('--bootstrap', kafka.bootstrapServers)('copy from to'));
   const keysOf = async (topic: string) => (await kafka.records(topic)).map(({ key }) => String(key));
   expect(await keysOf('to')).toEqual(await keysOf('from'));
+});
+
+it('fetches each batch of a wide topic once', async () => {
+  const kafka = await startTestkit('broker', { topics: [{ name: 'from', partitions: 200 }, { name: 'to' }] });
+  const value = Buffer.alloc(100);
+  const records = Array.from({ length: 80_000 }, (_, index) => ({ value, partition: index % 200 }));
+  await kafka.produce('from', records);
+  const poll = vi.spyOn(Reader.prototype, 'poll');
+  onTestFinished(() => poll.mockRestore());
+  await outputOf(clientCli('--bootstrap', kafka.bootstrapServers)('copy from to'));
+  // The topic has 9 MB, and a response 4 MiB.
+  expect(poll).toHaveBeenCalledTimes(3);
 });
 
 it('creates a topic again that was deleted just after the previous line of a slow input', async () => {
