@@ -80,7 +80,7 @@ const (
 	IntensityHarsh  ChaosIntensity = "harsh"
 )
 
-// EventKind is the kind of an [Event]. docs/reference/events.md describes the kinds.
+// EventKind is the kind of an [Event]. docs/testing/events.md describes the kinds.
 type EventKind string
 
 // The values of [EventKind].

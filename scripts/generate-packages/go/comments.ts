@@ -13,7 +13,7 @@ export const COMMENTS: Record<string, string> = {
   ChaosKind:
     'is a kind of fault that chaos causes. ChaosLeaderChange and ChaosBrokerRestart need a cluster, and ChaosCrash needs [ChaosOptions.Crash].',
   ChaosIntensity: 'says how often faults hit. The default is IntensityNormal, which suits a test.',
-  EventKind: 'is the kind of an [Event]. docs/reference/events.md describes the kinds.',
+  EventKind: 'is the kind of an [Event]. docs/testing/events.md describes the kinds.',
   Info: 'identifies the broker that serves the control API.',
   TopicsOptions: 'selects the topics to list.',
   'TopicsOptions.Internal': "includes Kafka's own topics, such as __consumer_offsets.",

@@ -1,4 +1,4 @@
-// The services of docs/testing/check-libraries.md. ground-truth.test.ts establishes which ones can lose records.
+// The services of docs/testing/check.md. ground-truth.test.ts establishes which ones can lose records.
 
 /** Each form has the fault that makes it lose records, or null if it is safe. */
 const FORMS = {

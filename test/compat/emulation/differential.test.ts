@@ -12,7 +12,7 @@ for (const release of ['2.8', '3.9'] as const) {
     reference: referenceOf(release),
     deviations: releaseDeviations[release],
     inherited: [...deviations, ...oldVersionDeviations],
-    pages: ['guides/emulation.md', 'reference/older-releases.md'],
+    pages: ['guides/emulation.md'],
     startOttla: () => startOttla({ properties: { ...properties, 'ottla.emulate.release': release } }),
   });
 }

@@ -14,6 +14,6 @@ await describeDifferential({
   isCompared: isOldStep,
   deviations: oldVersionDeviations,
   inherited: deviations,
-  pages: ['guides/emulation.md', 'reference/older-releases.md'],
+  pages: ['guides/emulation.md'],
   startOttla: () => startOttla({ properties: { ...properties, 'ottla.old.clients.enable': 'true' } }),
 });

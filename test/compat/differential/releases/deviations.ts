@@ -1,4 +1,4 @@
-// The known differences from releases before 4.0. docs/reference/older-releases.md gives the reasons.
+// The known differences from releases before 4.0. docs/guides/emulation.md gives the reasons.
 
 import type { Deviation } from '../deviations.ts';
 
