@@ -5,12 +5,14 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { useOwnBuild } from '../../../.ci/own-build.js';
 import { repositoryPath, runOrThrow, temporaryFolder } from '../../support/processes.ts';
 import { expectSameReport } from '../../support/same-report.ts';
+import { checkOutLastRelease } from '../released/history.ts';
 
 const TIMEOUT_MS = 300_000;
 const INSTALL = 'npm install --ignore-scripts --prefer-offline --no-audit --no-fund';
 const inherited = Object.entries(process.env).filter(
   ([name]) => !/^(npm_config_local_prefix$|VITEST|OTTLA_|KAFKA_)/.test(name),
 );
+const released = await checkOutLastRelease();
 let folder: ReturnType<typeof temporaryFolder>;
 
 const pathOf = (runner: string) => join(folder.path, 'examples', `${runner}-kafkajs`);
@@ -46,8 +48,13 @@ describe('the fixtures in the packed package', { timeout: TIMEOUT_MS }, () => {
     ['vitest', 'jest', /Tests +3 passed \(3\)/],
     ['jest', 'vitest', /Tests: +2 passed, 2 total/],
   ])('the example for %s passes without %s', async (runner, other, summary) => {
-    expect(await runIn(runner, 'npm test -- .test.js')).toMatch(summary);
+    expect(await runIn(runner, `npm test -- ${runner === 'jest' ? 'publisher' : 'billing'}.test`)).toMatch(summary);
     expect(readdirSync(join(pathOf(runner), 'node_modules'))).not.toContain(other);
+  });
+
+  test("the last release's example for Vitest passes", async () => {
+    cpSync(join(released, 'examples/vitest-kafkajs'), pathOf('released'), { recursive: true });
+    expect(await runIn('released', `${INSTALL} && npm test`)).toMatch(/Tests +3 passed \(3\)/);
   });
 
   test('a signed token logs in under Jest without flags, which cannot load an ES module', async () => {
@@ -57,7 +64,7 @@ describe('the fixtures in the packed package', { timeout: TIMEOUT_MS }, () => {
   });
 
   test('the application and the test share a broker on Vitest 3', async () => {
-    expect(await runIn('vitest-3', 'npm test -- shared.spec --testTimeout=60000')).toMatch(/Tests +1 passed \(1\)/);
+    expect(await runIn('vitest-3', 'npx vitest run shared.spec --testTimeout=60000')).toMatch(/Tests +1 passed \(1\)/);
   });
 
   const vitest = 'node_modules/vitest/vitest.mjs run vitest.spec --reporter=default --reporter=json';
@@ -115,6 +122,9 @@ describe('the fixtures in the packed package', { timeout: TIMEOUT_MS }, () => {
 
   test('the types tell a broker from a cluster, and fit kafkajs', async () => {
     const compiler = join(repositoryPath, 'node_modules/typescript/bin/tsc');
-    await runIn('vitest', `node "${compiler}" --module node16 --strict --skipLibCheck --noEmit cases/types.mts`);
+    await runIn(
+      'vitest',
+      `node "${compiler}" --ignoreConfig --module node16 --strict --skipLibCheck --noEmit cases/types.mts`,
+    );
   });
 });
