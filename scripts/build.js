@@ -77,6 +77,8 @@ function warmCodeCache(bundles) {
 
 async function build() {
   const startMs = Date.now();
+  // Standard output is left to npm, whose caller may be reading JSON from it.
+  if (!existsSync(stamp)) console.error('Building Ottla. This can take a minute.');
   const tsc = join(root, 'node_modules', 'typescript', 'bin', 'tsc');
   const compiled = spawnSync(process.execPath, [tsc, '-p', join(root, 'tsconfig.build.json')], { stdio: 'inherit' });
   if (compiled.status !== 0) return compiled.status ?? 1;

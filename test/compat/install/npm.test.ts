@@ -115,6 +115,7 @@ test('a fresh clone installs at npm start, starts without installing once pruned
   };
   const first = await start();
   expect(first).toContain('Installing the locked dependencies');
+  expect(first).toContain('Building Ottla');
   expect(first).not.toMatch(/npm warn (?!Unknown)/i);
 
   await runOrThrow('npm', ['prune', '--omit=dev', '--no-audit'], options);
