@@ -1,5 +1,5 @@
 # Publishes the packages that passed test.yml. What can be undone comes first. Each registry has its own job, which checks
-# what is already published, so that it can be run again. docs/internals/workflows.md lists the settings.
+# what is already published, so that it can be run again. RELEASING.md lists the settings.
 name: Release
 
 on:
@@ -32,7 +32,7 @@ jobs:
           WITHOUT_MAVEN: ${{ vars.WITHOUT_MAVEN == 'true' }}
           MAVEN_GROUP: ${{ vars.MAVEN_GROUP }}
         run: |
-          refuse() { echo "$1 See \"The installation steps\" in docs/internals/workflows.md."; exit 1; }
+          refuse() { echo "$1 See \"The installation steps\" in RELEASING.md."; exit 1; }
           grep -qF "github.com/$GITHUB_REPOSITORY/packages/go" examples/go-franz/go.mod || refuse "The examples do not name $GITHUB_REPOSITORY."
           group=${MAVEN_GROUP:-io.github.${GITHUB_REPOSITORY_OWNER,,}}
           pom=$(cat examples/junit-kafka-clients/pom.xml)
@@ -134,7 +134,7 @@ jobs:
           if [ -z "$published" ]; then
             # Only at this level does npm print why its token exchange was refused.
             npm publish "$tarball" --access public --loglevel verbose || {
-              echo 'The publication failed. See "If npm refuses the workflow" in docs/internals/workflows.md.'
+              echo 'The publication failed. See "If npm refuses the workflow" in RELEASING.md.'
               exit 1
             }
           elif [ "$published" != "sha512-$(openssl dgst -sha512 -binary "$tarball" | base64 -w0)" ]; then

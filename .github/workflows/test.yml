@@ -1,4 +1,4 @@
-# Runs the gate, the shards and the tests that need only Node.js, builds a release, and tries its packages on each system. See docs/internals/workflows.md.
+# Runs the gate, the shards and the tests that need only Node.js, builds a release, and tries its packages on each system. See RELEASING.md.
 name: Test
 
 on:

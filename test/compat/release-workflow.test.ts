@@ -93,7 +93,7 @@ test.each([
 
 describe('the npm job', () => {
   const scripts: string[] = jobs.npm.steps.flatMap((step) => step.run ?? []);
-  const manual = readFileSync(join(repositoryPath, 'docs/internals/workflows.md'), 'utf8');
+  const manual = readFileSync(join(repositoryPath, 'RELEASING.md'), 'utf8');
   const REASON = 'OIDC token exchange error - package not found';
   const [ID_TOKEN, JOB_TOKEN, OWNER_TOKEN] = ['token-of-github', 'token-of-the-job', 'token-of-the-owner'];
 
