@@ -16,6 +16,7 @@ const RESULTS: Record<string, readonly [output: RegExp, command?: string]> = {
   'guides/security.md': [/^paid\npayments\t/m],
   'guides/share-and-streams-groups.md': [/\tearliest/, 'npx ottla configs --group workers'],
   'testing/check-libraries.md': [/\| FAIL \| 1 of 1/],
+  'testing/check.md': [/\| FAIL \| 1 of 1/, 'node scripts/check-matrix.js kafkajs/unawaited'],
   'testing/shortcuts.md': [/^ottla.shortcuts.enable\t/m],
 };
 
