@@ -11,7 +11,9 @@ export interface NumberedRecords {
 /** Returns null for a piece that holds no record. */
 export type PieceParser<Piece> = (piece: Piece, number: number) => EncodedRecord | null | Promise<EncodedRecord | null>;
 
-/** A chunk of a file or a pipe has up to 64 KiB, so the records of these usually fit into one batch. */
+/** The most that one read of a file or a pipe returns. */
+const CHUNK_BYTES = 64 * 1024;
+/** The records of these usually fit into one batch. */
 const CHUNKS_AHEAD = 12;
 /** Each partition of a write costs the broker an append, so each gets a quarter of a chunk, up to this total. */
 const CHUNKS_AHEAD_MAX = 100;
@@ -20,7 +22,7 @@ const CHUNKS_AHEAD_MAX = 100;
  * Each result has all records that have been parsed since the previous one. A failure is thrown after the records that
  * precede it. A read may be pending when the caller stops, so the caller must then destroy the input.
  */
-export async function* parseAhead<Piece>(
+export async function* parseAhead<Piece extends { readonly length: number }>(
   chunks: AsyncIterable<readonly Piece[]> | Iterable<readonly Piece[]>,
   parse: PieceParser<Piece>,
   partitionCount = 1,
@@ -32,14 +34,17 @@ export async function* parseAhead<Piece>(
     let number = 0;
     try {
       for await (const pieces of chunks) {
+        let bytes = 0;
         for (const piece of pieces) {
+          bytes += piece.length;
           const pending = parse(piece, ++number);
           const record = pending instanceof Promise ? await pending : pending;
           if (record === null) continue;
           parsed.records.push(record);
           parsed.numbers.push(number);
         }
-        yield true;
+        // A long piece counts as all the chunks that it came in.
+        for (let count = Math.max(1, Math.floor(bytes / CHUNK_BYTES)); count > 0; count--) yield true;
       }
     } catch (failure) {
       // A stream that fails discards what it holds.

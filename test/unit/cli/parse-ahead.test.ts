@@ -23,7 +23,7 @@ it('yields the records before a failure, and numbers the pieces that hold none',
 it('reads a limited amount ahead of a write, and then yields all of it at once', async () => {
   let readCount = 0;
   function* endless() {
-    for (;;) yield [readCount++];
+    for (;;) yield [String(readCount++)];
   }
   const parsed = parseAhead(endless(), () => record);
   const first = (await parsed.next()).value.records;
@@ -32,4 +32,21 @@ it('reads a limited amount ahead of a write, and then yields all of it at once',
   expect(aheadCount).toSatisfy((count) => count > 10 && count < 20);
   expect((await parsed.next()).value.records.length).toBeGreaterThanOrEqual(aheadCount - 1);
   await parsed.return(undefined);
+});
+
+it('holds few long lines, however many partitions the topic has', async () => {
+  const line = Buffer.alloc(8 * 1024 * 1024);
+  let [readCount, writtenCount] = [0, 0];
+  function* lines() {
+    while (readCount < 20) {
+      readCount++;
+      yield [line];
+    }
+  }
+  for await (const { records } of parseAhead(lines(), () => record, 500)) {
+    await setImmediate();
+    expect(readCount - writtenCount).toBeLessThanOrEqual(2);
+    writtenCount += records.length;
+  }
+  expect(writtenCount).toBe(20);
 });
