@@ -133,14 +133,15 @@ export class RangeReader {
     const polled = await this.#reader.poll(this.#merges ? { share } : {});
     const records = polled.filter(({ partition, offset }) => offset < this.#queues.get(partition)!.range.endOffset);
 
-    // A queued record keeps the bytes that it was decoded from in memory, and a batch may be far larger than a share.
-    const kept = (record: RecordData): RecordData =>
-      ((record.value ?? record.key)?.buffer.byteLength ?? bytes) < bytes ? record : detached(record);
+    // Otherwise a chunk ends with its response, whose bytes the partitions share.
+    const outlivesResponse = this.#merges || queues.length === 1;
     for (const [partition, added] of Map.groupBy(records, (record) => record.partition)) {
       const queue = this.#queues.get(partition)!;
       const wasEmpty = queue.records.length === 0;
-      queue.records = (this.#merges ? added.map(kept) : added).reverse().concat(queue.records);
-      queue.bytes += memoryOf(added);
+      const size = memoryOf(added);
+      const isWasteful = outlivesResponse && retainedBytes(added) > size;
+      queue.records = (isWasteful ? added.map(detached) : added).reverse().concat(queue.records);
+      queue.bytes += size;
       if (wasEmpty) this.#offer(queue);
     }
     this.#session.onResultBytes?.(queues.reduce((sum, queue) => sum + queue.bytes, chunkBytes));
@@ -167,4 +168,12 @@ export class RangeReader {
 
 function isUnfetched({ fetchOffset, range }: Queue): boolean {
   return fetchOffset < range.endOffset;
+}
+
+/** Records keep the buffers that they were decoded from in memory, including aborted batches and the rest of their own. */
+function retainedBytes(records: readonly RecordData[]): number {
+  const buffers = new Set<ArrayBufferLike | undefined>();
+  for (const { key, value, rawHeaders } of records)
+    buffers.add((value ?? key ?? rawHeaders.find(([, item]) => item !== null)?.[1])?.buffer);
+  return buffers.values().reduce((sum, buffer) => sum + (buffer?.byteLength ?? 0), 0);
 }

@@ -1,6 +1,7 @@
 // A copy keeps the order of each key, and reports what it could not copy.
-import { afterAll, expect, it, onTestFinished } from 'vitest';
+import { afterAll, expect, it, onTestFinished, vi } from 'vitest';
 import { Broker } from '../../../../src/index.ts';
+import { CopyWriter } from '../../../../src/toolkit/client/copy/copy-writer.ts';
 import { call } from '../../control-api/http/http-client.ts';
 import { transactionalProducer } from '../browse/browser.ts';
 
@@ -104,6 +105,27 @@ it('reports an open transaction only if it hides a part of the range', async () 
   expect(await copy({ partition: 1 })).not.toHaveProperty('notes');
   await transaction.abort();
   expect(await copy()).toEqual({ copied: 2, scanned: 4, failures: expect.anything() });
+});
+
+it.each([1, 2])('keeps no aborted records in memory while it collects a write from %d partitions', async (count) => {
+  const topic = `aborted-${count}`;
+  await kafka.createTopic(topic, { partitions: count });
+  await kafka.createTopic(`${topic}-copy`, { partitions: 3 });
+  const producer = await transactionalProducer(kafka.bootstrapServers, topic);
+  for (let index = 0; index < 12; index++) {
+    const partition = index % count;
+    const transaction = await producer.transaction();
+    await transaction.send({ topic, messages: [{ value: Buffer.alloc(600_000), partition }] });
+    await transaction.abort();
+    await kafka.produce(topic, [{ value: 'committed', partition }]);
+  }
+  const write = vi.spyOn(CopyWriter.prototype, 'write');
+  onTestFinished(() => write.mockRestore());
+  expect(await kafka.copyRecords(topic, { to: `${topic}-copy` })).toMatchObject({ copied: 12 });
+  for (const [records] of write.mock.calls) {
+    const held = [...new Set(records.map(({ value }) => value!.buffer))];
+    expect(held.reduce((sum, { byteLength }) => sum + byteLength, 0)).toBeLessThan(2_000_000);
+  }
 });
 
 it('gives a new target the partitions that it must keep, unless the broker creates no topics', async () => {
