@@ -6,6 +6,7 @@
 import { MinHeap } from '../../../base/min-heap.ts';
 import type { RecordData } from '../../public/records.ts';
 import type { ClientSession } from '../client-session.ts';
+import { retainedBytes } from '../records/fetched-batches.ts';
 import { detached, memoryOf, memoryOfRecord } from '../records/read-topic.ts';
 import { Reader } from '../records/reader.ts';
 import type { Deletion, UnreadRange } from './copy-cursor.ts';
@@ -168,12 +169,4 @@ export class RangeReader {
 
 function isUnfetched({ fetchOffset, range }: Queue): boolean {
   return fetchOffset < range.endOffset;
-}
-
-/** Records keep the buffers that they were decoded from in memory, including aborted batches and the rest of their own. */
-function retainedBytes(records: readonly RecordData[]): number {
-  const buffers = new Set<ArrayBufferLike | undefined>();
-  for (const { key, value, rawHeaders } of records)
-    buffers.add((value ?? key ?? rawHeaders.find(([, item]) => item !== null)?.[1])?.buffer);
-  return buffers.values().reduce((sum, buffer) => sum + (buffer?.byteLength ?? 0), 0);
 }

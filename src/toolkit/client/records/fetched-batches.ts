@@ -142,6 +142,14 @@ export function recordSize({ key, value, rawHeaders }: RecordData): number {
   return bytes;
 }
 
+/** Records keep the buffers that they were decoded from in memory, including aborted batches and the rest of their own. */
+export function retainedBytes(records: readonly RecordData[]): number {
+  const buffers = new Set<ArrayBufferLike | undefined>();
+  for (const { key, value, rawHeaders } of records)
+    buffers.add((value ?? key ?? rawHeaders.find(([, item]) => item !== null)?.[1])?.buffer);
+  return buffers.values().reduce((sum, buffer) => sum + (buffer?.byteLength ?? 0), 0);
+}
+
 /** Runs steps that read a large batch. All sessions of a broker share its timer, and therefore one queue. */
 export function readLargeBatch<Result>(
   { timer, signal }: Waits,

@@ -16,7 +16,14 @@ import { EARLIEST, LATEST } from '../admin/log-offsets.ts';
 import type { ClientSession } from '../client-session.ts';
 import type { TopicMetadata } from '../cluster-client.ts';
 import { assertTopicName } from '../topic-names.ts';
-import { abortedBatchTest, BatchDecoder, type BatchSource, batchesOf, readLargeBatch } from './fetched-batches.ts';
+import {
+  abortedBatchTest,
+  BatchDecoder,
+  type BatchSource,
+  batchesOf,
+  readLargeBatch,
+  retainedBytes,
+} from './fetched-batches.ts';
 import {
   type FetchedPartition,
   type FetchOptions,
@@ -95,6 +102,8 @@ const METADATA_AGE_MAX_MS = 500;
 const SHARED_DECODERS_MAX = 8;
 /** A poll stops decoding at this size, so that highly compressed batches do not exhaust the memory. */
 const POLL_BYTES_MAX = 16 * 1024 * 1024;
+/** A share's records keep their whole decompressed batch in memory, so a poll of many partitions ends at this size. */
+const RETAINED_BYTES_MAX = 2 * POLL_BYTES_MAX;
 /**
  * A session counts its memory only between polls, and hundreds of sessions may be in the middle of one. Its polls
  * therefore start at this size, and then stay a fraction of what it has read.
@@ -264,16 +273,19 @@ export class Reader {
       for (const cursor of cursors) cursor.isFetching = false;
       if (result.status === 'rejected') throw result.reason;
       let bytes = 0;
+      let retained = 0;
       for (const fetched of result.value) {
         const cursor = this.#cursors.get(fetched.partitionIndex)!;
-        if (cursor.isStopped || bytes >= this.#pollBytes) continue;
+        if (cursor.isStopped || bytes >= this.#pollBytes || retained >= RETAINED_BYTES_MAX) continue;
         const bytesMax = Math.min(this.#pollBytes, share?.bytes ?? POLL_BYTES_MAX);
+        const count = records.length;
         bytes += await this.#read(cursor, share ? ownCopy(fetched) : fetched, records, bytesMax).catch(
           (error: unknown) => {
             failures.push(error instanceof RecordError ? this.#unreadable(cursor, error) : error);
             return 0;
           },
         );
+        if (share !== undefined) retained += retainedBytes(records.slice(count));
         if (share !== undefined && this.#cursors.size > SHARED_DECODERS_MAX) cursor.unfinished = null;
       }
       this.#decodedBytes += bytes;

@@ -2,6 +2,7 @@ import { once } from 'node:events';
 import { PassThrough, Readable } from 'node:stream';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { Output } from '../../../../src/cli/client/output.ts';
+import { retainedBytes } from '../../../../src/toolkit/client/records/fetched-batches.ts';
 import { Reader } from '../../../../src/toolkit/client/records/reader.ts';
 import { clientCli, outputOf } from '../../../support/clients/client-cli.ts';
 import { startTestkit } from '../../../support/clusters/front-ends.ts';
@@ -55,6 +56,21 @@ it('fetches each batch of a wide topic once', async () => {
   await outputOf(clientCli('--bootstrap', kafka.bootstrapServers)('copy from to'));
   // The topic has 9 MB, and a response 4 MiB.
   expect(poll).toHaveBeenCalledTimes(3);
+});
+
+it('keeps few decompressed batches in memory while it merges a wide topic', async () => {
+  const kafka = await startTestkit('broker', {
+    topics: [{ name: 'from', partitions: 150, configs: { 'compression.type': 'gzip' } }, { name: 'to' }],
+  });
+  const value = Buffer.alloc(20_000);
+  const records = Array.from({ length: 6000 }, (_, index) => ({ value, partition: index % 150 }));
+  await kafka.produce('from', records);
+  const poll = vi.spyOn(Reader.prototype, 'poll');
+  onTestFinished(() => poll.mockRestore());
+  await kafka.copyRecords('from', { to: 'to', max: 1 });
+  // Each partition has a batch of 800 kB, of which a poll decodes only a share.
+  const polled = poll.mock.settledResults.map(({ value }) => retainedBytes(value));
+  expect(Math.max(...polled)).toBeLessThan(40_000_000);
 });
 
 it('creates a topic again that was deleted just after the previous line of a slow input', async () => {
