@@ -9,6 +9,9 @@
  *     a segment or an index     has the link's name, and is not in another log's folder
  *     anything else             is never own, which includes every leftover (`-delete`, `.swap`, `.tmp`, …)
  *
+ * A segment has no topic ID, so a file of its name counts as moved there if its folder has neither partition.metadata nor
+ * leader-epoch-checkpoint. A directory whose meta.properties is a copy of another's counts as the same broker.
+ *
  * Files pass this check in node-file-system.ts. Folders pass it before they are opened and before they are emptied.
  */
 import * as fs from 'node:fs';

@@ -4,8 +4,8 @@ import { readInt64, readLong } from './int64.ts';
 import { WireError } from './wire-error.ts';
 
 /**
- * Size limits for decoding, far above what any real Kafka message needs. docs/reference/deviations.md lists them as a deviation
- * from Apache Kafka.
+ * Size limits for decoding, far above what any real Kafka message needs. docs/reference/limits.md lists them, because
+ * Apache Kafka has none of them.
  */
 export const MAX_COLLECTION_ELEMENTS = 1_000_000;
 export const MAX_TAGGED_FIELDS = 10_000;

@@ -1,6 +1,7 @@
 /**
  * The topics that the members of each group have given up since the group last had none. Kafka has no record for this,
  * so it is derived from the members' records, and is lost if the shard is loaded after compaction has removed those.
+ * A live migration between the classic and the consumer protocol forgets it too.
  */
 import { type SnapshotRegistry, TimelineMap } from '../../base/timeline-map.ts';
 

@@ -1,4 +1,8 @@
-/** Deleted records do not count as lag, so a wait can pass although the group never read them. */
+/**
+ * Deleted records do not count as lag, so a wait can pass although the group never read them. The warning leaves out the
+ * records that a reset removed, but counts a deleted transaction marker. Once the group has committed later offsets, it
+ * needs an `offset-out-of-range` event with the client ID of a current member.
+ */
 import { groupedBy } from '../../../base/grouped-by.ts';
 import { counted, quoted } from '../../../base/phrases.ts';
 import type { ClientSession } from '../client-session.ts';
