@@ -1,4 +1,23 @@
-// The command behind `npm run test:kafka`.
+// The command behind `npm run test:kafka`. Some tests dial fixed ports or made-up hosts, so they run in a network namespace that has
+// only loopback. The run fails on a failure that expected-failures.ts does not list, and on a listed test that passes. Tests that are
+// listed as races may pass or fail. On a busy machine others can time out too, so run them again with --resume.
+//
+// No test method is changed. java/PatchServer.java makes Kafka's server classes start an Ottla process with the same settings and
+// directories, and java/BrokerViews.java answers waits on the broker's objects from Ottla's files. The harness also differs from Kafka's:
+//
+// - The tests of 4.3.1 run on the libraries of 4.4.0 (java/RelinkTests.java).
+// - It uses the latest released metadata version, and the group tests use only stable API versions.
+// - It leaves out one shared check of two JMX metrics.
+// - The tests of a group's online migration get an assignment interval of 15 s, because they must finish within one interval.
+// - A test reuses the key pairs of earlier tests. The pairs within one test still differ.
+// - A test continues after an equality check that fails only in wording, order or a JMX metric, and counts as failed. About 33 of the
+//   cases that compare wording instead search or wait for a message, so they stop there, and their later checks do not run.
+// - Where a Java class gives a listener a fixed principal, a relay logs in as that principal.
+// - Where brokers would log in to each other with GSSAPI, they use SCRAM-SHA-512 as the same user. The tests' clients still use GSSAPI,
+//   with tickets from the KDC that the tests start (Apache Directory Server).
+// - When a test stops only the broker of a combined node, the node restarts as a controller.
+//
+// With OTTLA_SHORTCUTS=false, two of the four cases of MetadataRequestTest that meet a deviation pass.
 
 import { mkdirSync, rmSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';

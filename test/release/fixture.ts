@@ -1,4 +1,12 @@
-/** A fixture is a data directory that a release wrote (`<name>.br`), and what that release served from it (`<name>.json`). */
+/**
+ * A fixture is a data directory that a release wrote (`<name>.br`), and what that release served from it (`<name>.json`).
+ * Those of clusters use the fixed loopback ports in their cluster.json or ottla-peers.json, so a test waits up to a minute for each port.
+ *
+ * When a release changes a format, extend workload.ts, stored-state.ts and schemas.ts with the new data, and run
+ * scripts/write-release-fixtures.ts and `npm run format`. Then check the new folder against the release itself:
+ *
+ *     OTTLA_TEST_PACKAGE=<built checkout> npx vitest run test/release
+ */
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { repositoryPath } from '../support/processes.ts';

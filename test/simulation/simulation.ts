@@ -8,6 +8,17 @@
  * 4. All logs are read and compared.
  *
  * With `hasOutages`, step 2 has tolerable outages and a staggered one (outages.ts) instead of faults, and a severe outage follows step 4.
+ * Outages run without compaction, and a record counts as being on a disk only if no corrupt batch precedes it.
+ *
+ * The seed selects one of the setups in shapes.ts. Of every eleven seeds, one runs without shortcuts and one in the mode `minimal`. Every
+ * seventh also has two share groups.
+ *
+ * In step 3, all replicas must be in sync within two minutes. Once the timeouts of hanging transactions have passed, none may stay prepared
+ * for five seconds, which is checked before any client takes one over. The run does not wait for a timeout on a coordinator whose clock is
+ * behind.
+ *
+ * To validate a check, temporarily introduce the bug that it should find, such as acknowledging an offset commit before it is replicated.
+ * Some of the first seeds must then fail.
  */
 import { SeededRandom } from '../fuzz/seeded-random.ts';
 import { createTopics, LOSSY_TOPIC, runAdministrator } from './administrator.ts';

@@ -1,5 +1,7 @@
 // Builds the real image and gives a test file a container engine: Docker if a daemon responds, and otherwise the Podman of engine.sh,
 // in a network namespace of its own. OTTLA_TEST_IMAGE names an image to use instead of building one.
+// The tests remove only their own containers, volumes and networks, and keep the image localhost/ottla-test-* as a build cache.
+// Podman gives a new volume to the container's user, whereas Docker leaves it to root unless the image has that folder.
 import { createHash, randomUUID } from 'node:crypto';
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,4 +1,6 @@
 // Runs each pattern with real clients, and judges the evidence several times a second. OTTLA_RECORD=1 also stores it for `npm test`.
+// A healthy pattern must get no warning in the log, no command that discards something, and no problem other than `no-members`, at any
+// moment. A job or console tool must end with `no-members` as a note, and a troubled pattern with its cause.
 import { afterAll, test, vi } from 'vitest';
 import type { GroupCase } from '../../../src/toolkit/control-api/explain/group-case.ts';
 import { groupFindings } from '../../../src/toolkit/control-api/explain/group-findings.ts';

@@ -1,5 +1,7 @@
 // Runs the test commands of the workflow's Windows job under Wine. OTTLA_TEST_WINE_FILES narrows them to some files or folders,
-// separated by spaces.
+// separated by spaces. `tail /tmp/ottla-wine-*/*.log` shows the progress of a run.
+// It uses the host's build, so it does not cover that job's `npm ci`. Only suites.test.ts is left out, because listing the gate's tests
+// takes minutes under Wine. A test that is skipped there names what it needs, such as `sh` or /proc.
 import { cpSync, existsSync, mkdirSync, readFileSync, utimesSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, onTestFinished, test } from 'vitest';

@@ -1,4 +1,7 @@
 // The shards of shards.json run by name. That file is JSON because .ci/ and the workflow read it too.
+// Correct their times from the table that the gate prints at its end. Use a run with at most two concurrent shards: CPU contention
+// inflates the wall times, and the scheduler would then overlap even more shards. The table's CPU time can omit processes that detach,
+// as under Wine or a container engine, so `platforms`, `wine` and `image` declare estimates.
 import { readFileSync } from 'node:fs';
 
 export interface Shard {

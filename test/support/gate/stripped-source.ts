@@ -1,6 +1,7 @@
 // Tests import src/, but get a copy without types, which Node.js loads itself. Vite's module runner would fetch each of the broker's
 // modules from the main process for every worker, and would call a getter for every use of an imported name.
 // This file is Vitest's global setup, so the copy is never stale and needs no build.
+// Vite does not know which test imports which source file, so `--changed` and `vitest related` select every file after a change to src/.
 import { createHash } from 'node:crypto';
 import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';

@@ -1,3 +1,9 @@
+// docs/internals/testing.md counts the conformance cases of cel-spec 0.25.1, which are not part of the repository. They come from
+// @bufbuild/cel-spec 0.6.2: the suites basic, comparisons, conversions, fields, fp_math, integer_math, lists, logic, macros, parse,
+// plumbing, string and timestamps, without 107 cases that need Protobuf messages, containers, or variables with dotted or reserved names.
+// Each is evaluated as a column, with its variables set by `cel.bind`. A case agrees if it gives the expected value and type, or any error
+// where one is expected.
+
 import { readFileSync } from 'node:fs';
 import { Environment } from '@marcbachmann/cel-js';
 import { describe, expect, it } from 'vitest';

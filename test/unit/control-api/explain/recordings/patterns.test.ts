@@ -1,4 +1,6 @@
 // Runs the recorded evidence of real clients through all causes. test/compat/explain-patterns/ makes the recordings.
+// After a change to a cause, rewrite only patterns.decisions.txt, by running this file with OTTLA_RECORD=1. After a change to the
+// evidence or a pattern, first run that folder with OTTLA_RECORD=1, which takes a few minutes.
 import { expect, test } from 'vitest';
 import { isHealthy } from '../../../../../src/toolkit/client/admin/healthy-finding.ts';
 import { groupFindings } from '../../../../../src/toolkit/control-api/explain/group-findings.ts';
