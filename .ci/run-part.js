@@ -66,12 +66,13 @@ async function runVitest({ name, command, shard }, files, context) {
     const bashArgs = ['-c', TIMED_COMMAND, 'bash', timesPath, ...args];
     const status = await runBash(bashArgs, env, context);
     const reported = read(summaryPath);
-    const summary = { passed: 0, failed: 0, files: [], ...JSON.parse(reported || '{}') };
+    const summary = { passed: 0, failed: 0, files: [], strayErrors: [], ...JSON.parse(reported || '{}') };
     const times = [...read(timesPath).matchAll(/(\d+)m([\d.]+)s/g)];
     const cpuSeconds = times.reduce((sum, [, minutes, seconds]) => sum + 60 * Number(minutes) + Number(seconds), 0);
     // An exit code that the counted failures do not explain is one more failure, which no rerun can excuse.
     const isExplained = reported !== '' && (status === 0 || (status === 1 && summary.failed > 0));
-    if (!isExplained) context.write(`${command} ended with exit code ${status}, which no failed test explains.\n`);
+    if (!isExplained)
+      summary.strayErrors.push(`${name} ended with exit code ${status}, which no failed test explains.`);
     return { ...summary, failed: summary.failed + (isExplained ? 0 : 1), cpuSeconds };
   } finally {
     rmSync(folder, { recursive: true, force: true });
@@ -84,7 +85,7 @@ function stateOf({ failed, files }) {
   return files.some((file) => file.failed === 0 && file.skippedTests.length > 0) ? 'incomplete' : 'passed';
 }
 
-/** @type {(part: Part, context: Context) => Promise<import('./results.js').Result & { failedFiles: object[] }>} */
+/** @type {(part: Part, context: Context) => Promise<import('./results.js').Result & { failedFiles: object[], strayErrors: string[] }>} */
 export async function runPart(part, context) {
   const startMs = performance.now();
   const total = await runVitest(part, [], context);

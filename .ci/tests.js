@@ -77,6 +77,10 @@ list(
   'First error of each file:',
   failedFiles.flatMap(({ file, firstError }) => [file, ...firstError.split('\n').map((line) => `  ${line}`)]),
 );
+list(
+  'Errors outside any test:',
+  [...results.values()].flatMap((result) => result.strayErrors ?? []).flatMap((error) => error.split('\n', 20)),
+);
 list('Failed:', failedFiles.filter(({ isFlaky }) => !isFlaky).flatMap(failuresOf));
 list('Flaky (failed once, then passed):', failedFiles.filter(({ isFlaky }) => isFlaky).flatMap(failuresOf));
 

@@ -173,13 +173,14 @@ test('unit, crash, simulation and data-loss tests are not rerun, even beside a t
 });
 
 test('a rerun does not excuse an unhandled error', async () => {
-  const { exitCode, lines } = await runGate({
+  const { exitCode, stdout, lines } = await runGate({
     [TOOLS]: failsOnce('topics-life'),
     'test/unit/leak.test.ts': `test('leaks', async () => {
       Promise.reject(new Error('unhandled'));
       await new Promise((resolve) => setTimeout(resolve, 10));
     });`,
   });
+  expect(stdout.split('Errors outside any test:')[1]).toMatch(/leak\.test\.ts\s+Error: unhandled/);
   expect(lines.at(-1)).toBe('6 passed, 1 failed');
   expect(exitCode).toBe(1);
 });

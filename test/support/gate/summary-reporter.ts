@@ -3,7 +3,7 @@
 // If OTTLA_TEST_SUMMARY names a file, the counts and each file's result are written there as JSON for .ci/run-part.js.
 
 import { writeFileSync } from 'node:fs';
-import type { Reporter, TestModule } from 'vitest/node';
+import type { Reporter, SerializedError, TestModule } from 'vitest/node';
 import { mayRerun } from './reruns.ts';
 
 const ci = process.env['CI'] === 'true';
@@ -76,7 +76,7 @@ export default class SummaryReporter implements Reporter {
       console.log(`${endedCount} of ${this.#fileCount} files`);
   }
 
-  onTestRunEnd(modules: readonly TestModule[], unhandledErrors: readonly unknown[]): void {
+  onTestRunEnd(modules: readonly TestModule[], unhandledErrors: readonly SerializedError[]): void {
     const results = modules.map(resultOf);
     const passed = results.reduce((sum, result) => sum + result.passed, 0);
     const failed = results.reduce((sum, result) => sum + result.failed, unhandledErrors.length);
@@ -87,7 +87,10 @@ export default class SummaryReporter implements Reporter {
     }
     if (process.env['npm_lifecycle_event'] === 'test') console.log(LARGER_SUITES);
     const path = process.env['OTTLA_TEST_SUMMARY'];
-    if (path !== undefined) writeFileSync(path, JSON.stringify({ passed, failed, files: results }));
+    const strayErrors = unhandledErrors.map((error) =>
+      [error['VITEST_TEST_PATH'], error.stack ?? error.message, error.cause?.message].filter(Boolean).join('\n'),
+    );
+    if (path !== undefined) writeFileSync(path, JSON.stringify({ passed, failed, files: results, strayErrors }));
     if (failed > 0) process.exitCode = 1;
     // The line must follow the output of the other reporters and of Vitest itself.
     process.once('exit', () => process.stdout.write(`${passed} passed, ${failed} failed\n`));
