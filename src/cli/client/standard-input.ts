@@ -9,9 +9,12 @@ export function endOfInputKeys(): string {
   return process.platform === 'win32' ? 'Ctrl-Z and then Enter' : 'Ctrl-D';
 }
 
-export function chunksOf(stdin: AsyncIterable<Buffer> & { isTTY?: boolean; fd?: number }): AsyncIterable<Buffer> {
+/** `fd` is null in a file stream that has not opened its file yet. */
+export function chunksOf(
+  stdin: AsyncIterable<Buffer> & { isTTY?: boolean; fd?: number | null },
+): AsyncIterable<Buffer> {
   if (process.platform === 'win32' && stdin.isTTY === true) return chunksBeforeEndKey(stdin);
-  return stdin.fd !== undefined && fstatSync(stdin.fd).isFile() ? fileChunks(stdin.fd) : stdin;
+  return typeof stdin.fd === 'number' && fstatSync(stdin.fd).isFile() ? fileChunks(stdin.fd) : stdin;
 }
 
 /** A file never waits for its writer. Through the thread pool, a read would take longer than parsing its chunk. */

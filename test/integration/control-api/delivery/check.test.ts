@@ -1,10 +1,13 @@
-import { expect, test, vi } from 'vitest';
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import { runToCompletion } from '../../../../src/base/steps.ts';
 import { connect } from '../../../../src/index.ts';
 import { sampleOf } from '../../../../src/toolkit/client/delivery/case-choice.ts';
 import { Ledger } from '../../../../src/toolkit/client/delivery/ledger.ts';
 import { clientCli } from '../../../support/clients/client-cli.ts';
 import { transactionalProducer } from '../../../support/clients/open-transactions.ts';
+import { temporaryFolder } from '../../../support/processes.ts';
 import { fc } from '../../../support/seeded-check.ts';
 import { failureOf, keyed, ROUTE, started } from './fixtures.ts';
 
@@ -162,11 +165,16 @@ test('the CLI reads IDs as database shells save them', async () => {
   await kafka.produce('orders', keyed('aü'));
   const input = Buffer.from('\ufeff a \r\nü\r\n\r\n', 'utf16le');
   expect(JSON.parse((await cli('verify orders --ids - --json', { input })).stdout)).toMatchObject({ outputs: 2 });
+  const folder = temporaryFolder('ids');
+  onTestFinished(() => folder.remove());
+  const file = join(folder.path, 'ids.txt');
+  writeFileSync(file, input);
+  expect(JSON.parse((await cli(['verify', 'orders', '--ids', file, '--json'])).stdout)).toMatchObject({ outputs: 2 });
   const failed = await cli('verify orders --ids - --json', { input: 'a' });
   expect([failed.exitCode, JSON.parse(failed.stdout).error.code]).toEqual([7, 'OTTLA_DELIVERY_VIOLATED']);
   expect(await cli('verify orders --ids absent.txt')).toMatchObject({
     exitCode: 2,
-    stderr: expect.stringContaining('"absent.txt"'),
+    stderr: expect.stringMatching(/"absent.txt": ENOENT/),
   });
   expect((await cli('verify orders')).exitCode).toBe(2);
 });
