@@ -102,7 +102,8 @@ async function startImage(options: Options, { cwd, env }: Place): Promise<Starte
 /** Stands in for Jest, whose fixture starts a broker with the same code as Vitest's. */
 async function startFixture(options: object): Promise<Broker> {
   const hooks = { beforeAll: vi.fn(), beforeEach() {}, afterEach() {}, afterAll() {} };
-  const sandbox = { [Symbol('JEST_STATE_SYMBOL')]: { currentDescribeBlock: { hooks: [] } } };
+  const block = { hooks: [] };
+  const sandbox = { [Symbol('JEST_STATE_SYMBOL')]: { currentDescribeBlock: block, rootDescribeBlock: block } };
   const kafka = ottla.useKafka(hooks, sandbox, options);
   await hooks.beforeAll.mock.lastCall![0]();
   return kafka;

@@ -247,7 +247,10 @@ export const SCENARIOS: Record<string, Scenario> = {
       for (const topic of ['orders', 'named']) expect(await hexOf(kafka, topic)).toMatch(ENCODED);
       // Java's partitioner chooses partition 0.
       expect(await kafka.records('named')).toMatchObject([{ partition: 3 }]);
-      expect(await kafka.records('plain')).toMatchObject([{ key: Buffer.from('a'), value: Buffer.of(2) }]);
+      // The mapping covers only the value, so the subject encodes the key.
+      const [plain] = await kafka.records('plain');
+      expect(plain.key.toString('hex')).toMatch(/^00\w{8}0261$/);
+      expect(plain.value).toEqual(Buffer.of(2));
       expect(await kafka.checkAcl(RULE)).toMatchObject({ allowed: true });
       expect(started.output!()).toContain('the schema is registered');
     },

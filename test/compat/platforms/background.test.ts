@@ -35,7 +35,8 @@ async function workDay(folder: string, shell: (line: string) => RunningProcess):
 
   expect(await outputOf(shell('npx ottla start --detach'))).toContain(`npx ottla stop --port ${port}`);
   try {
-    expect(await outputOf(shell('node app.js'))).toBe('hello\n');
+    // kafkajs sets a negative timeout.
+    expect(await outputOf(shell('node --disable-warning=TimeoutNegativeWarning app.js'))).toBe('hello\n');
   } finally {
     expect(await outputOf(shell('npx ottla stop'))).toContain('Stopped Ottla');
   }

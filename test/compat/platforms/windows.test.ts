@@ -64,7 +64,14 @@ describe.skipIf(toolchain.kind === 'missing')(suiteTitle('the Windows archive un
       writeFileSync(join(wine.drive, 'tests.cmd'), script.join('\r\n'));
       const args = ['ottla', 'run', '--topic', 'orders', '--', 'tests', 'two words'];
       const output = await outputOf(cmd(args, { ...env, OTTLA_NODE_OPTIONS: '--no-deprecation' }), 7);
-      expect(output.split(/\r?\n/)).toEqual(['orders', `"two words" [${env.NODE_OPTIONS ?? ''}]`, '']);
+      expect(output.split(/\r?\n/)).toEqual([
+        'orders',
+        `"two words" [${env.NODE_OPTIONS ?? ''}]`,
+        'ottla: the command failed, and the broker saw this:',
+        '  Written since the command began: orders +0',
+        '  Events: none',
+        '',
+      ]);
     },
   );
 
