@@ -48,7 +48,7 @@ test.each([0, 3])('findings are shown only after a failure (exit code %i)', asyn
     await kafka.seek('crm', { to: 'earliest', topic: 't' });
     process.exit(${exitCode});
   });`;
-  const stderr = exitCode === 0 ? '' : expect.stringContaining('consumers:\n  Problem: Group "crm" has 1 record');
+  const stderr = exitCode === 0 ? '' : expect.stringContaining('t +1\n  Problem: Group "crm" has 1 record');
   expect(await project().ottla('--topic t --', node, '-e', script)).toEqual({ exitCode, stdout: '', stderr });
 });
 
@@ -56,7 +56,7 @@ test.each([0, 3])('a shortcut is named only after a failure (exit code %i)', asy
   const script = `const { Kafka } = ${load('node_modules/kafkajs')};
     const consumer = new Kafka({ brokers: [process.env.KAFKA_BROKERS] }).consumer({ groupId: 'g' });
     consumer.subscribe({ topic: 'missing' }).then(() => process.exit(${exitCode}));`;
-  const stderr = exitCode === 0 ? '' : expect.stringMatching(/Topic "missing" .*OTTLA_SHORTCUTS=minimal\.\n$/);
+  const stderr = exitCode === 0 ? '' : expect.stringMatching(/Topic "missing" .*OTTLA_SHORTCUTS=minimal\.\n/);
   // kafkajs sets a negative timeout, of which Node.js warns in the script's process.
   expect(await project().ottla('--', node, '--no-warnings', '-e', script)).toEqual({ exitCode, stdout: '', stderr });
 });
@@ -123,7 +123,7 @@ describe.skipIf(process.platform === 'win32')('with a POSIX shell', () => {
        node read.cjs; node "$MAIN" produce t two --user b:y`,
     );
     expect(stdout, stderr).toBe('1\ndenied\n');
-    expect(stderr).toMatch(/these problems:\n {2}access-denied/);
+    expect(stderr).toMatch(/^ {2}Problem: User:b was denied /m);
     expect(readdirSync(cwd)).toEqual(['read.cjs']);
   });
 
