@@ -30,6 +30,8 @@ function recordRow(shape: string, filter: string, usual: number, values: (size: 
     broker,
     usual,
     quick: [],
+    // A read whose filter can judge none of its records is refused.
+    limit: /cost limit of one record/,
     async prepare({ broker }, size) {
       await succeed(broker, 'produce', {
         fields: { topic: topicOf(size) },
