@@ -1,6 +1,7 @@
 // Apache Kafka's side: how often each program had each outcome. It comes from kafka.txt, unless that is being recorded.
 
 import { join } from 'node:path';
+import { Kafka, logLevel } from 'kafkajs';
 import { startApacheKafka } from '../../support/clusters/brokers.ts';
 import { codeOf, Recording, type Responses } from '../../support/recording.ts';
 import { prepareJava, toolsOf } from '../../support/toolchain.ts';
@@ -13,6 +14,8 @@ export type Counts = Record<string, number>;
 
 const STARTS = 3;
 const ATTEMPTS_PER_START = 8;
+/** On a fast machine, a broker rarely falls behind its controller unless it is still creating the logs of another topic. */
+const BUSY_PARTITIONS = [0, 60, 0, 120];
 const SOURCES = [
   'programs.mjs',
   'programs.py',
@@ -64,12 +67,16 @@ export async function outcomesOnKafka(commands: Commands): Promise<Responses> {
 async function* runOnNewKafka(commands: Commands): AsyncGenerator<{ library: string; step: string; outcome: string }> {
   const hosts = new Map(LIBRARIES.map((library) => [library, startHost(commands[library])]));
   const kafka = await startApacheKafka(toolsOf(await prepareJava()), { properties });
+  const admin = new Kafka({ brokers: [kafka.bootstrap], logLevel: logLevel.NOTHING }).admin();
   try {
     for (const [round, scenario] of SCENARIOS.flatMap(attemptsOf).entries()) {
       const runs = LIBRARIES.filter((library) => library !== scenario.without).flatMap((library) =>
         FORMS.map((form) => ({ library, form, address: kafka.bootstrap, topic: `${library}-${form}-${round}` })),
       );
       if (scenario.hasTopic) await Promise.all(runs.map((run) => hosts.get('sarama')!.run(CREATE_TOPIC, run)));
+      const numPartitions = BUSY_PARTITIONS[round % BUSY_PARTITIONS.length];
+      if (numPartitions > 0 && scenario.naive.steps.includes('create'))
+        await admin.createTopics({ topics: [{ topic: `busy-${round}`, numPartitions }], waitForLeaders: false });
       yield* await Promise.all(
         runs.map(async ({ library, form, ...target }) => ({
           library,
@@ -80,6 +87,7 @@ async function* runOnNewKafka(commands: Commands): AsyncGenerator<{ library: str
     }
   } finally {
     for (const host of hosts.values()) await host.stop();
+    await admin.disconnect();
     await kafka.remove();
   }
 }
