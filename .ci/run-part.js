@@ -102,6 +102,7 @@ export async function runPart(part, context) {
   for (const first of mayRerun ? candidates : []) {
     const second = await runVitest(part, [first.file], context);
     total.cpuSeconds += second.cpuSeconds;
+    total.strayErrors.push(...second.strayErrors);
     // A test that was skipped the second time has not passed.
     if (second.failed > 0 || second.passed < Math.max(1, first.passed + first.failedTests.length)) continue;
     total.passed += second.passed - first.passed;
