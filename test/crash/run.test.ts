@@ -56,7 +56,10 @@ test.each([0, 3])('a shortcut is named only after a failure (exit code %i)', asy
   const script = `const { Kafka } = ${load('node_modules/kafkajs')};
     const consumer = new Kafka({ brokers: [process.env.KAFKA_BROKERS] }).consumer({ groupId: 'g' });
     consumer.subscribe({ topic: 'missing' }).then(() => process.exit(${exitCode}));`;
-  const stderr = exitCode === 0 ? '' : expect.stringMatching(/Topic "missing" .*OTTLA_SHORTCUTS=minimal\.\n/);
+  const stderr =
+    exitCode === 0
+      ? ''
+      : expect.stringMatching(/Topic "missing" .*OTTLA_SHORTCUTS=minimal\.\n {2}Events:\n.* topic-created: .*\n$/);
   // kafkajs sets a negative timeout, of which Node.js warns in the script's process.
   expect(await project().ottla('--', node, '--no-warnings', '-e', script)).toEqual({ exitCode, stdout: '', stderr });
 });

@@ -248,9 +248,9 @@ export const SCENARIOS: Record<string, Scenario> = {
       // Java's partitioner chooses partition 0.
       expect(await kafka.records('named')).toMatchObject([{ partition: 3 }]);
       // The mapping covers only the value, so the subject encodes the key.
-      const [plain] = await kafka.records('plain');
-      expect(plain.key.toString('hex')).toMatch(/^00\w{8}0261$/);
-      expect(plain.value).toEqual(Buffer.of(2));
+      const plain = await kafka.records('plain');
+      expect(plain).toMatchObject([{ value: Buffer.of(2) }]);
+      expect(plain[0].key.toString('hex')).toMatch(/^00\w{8}0261$/);
       expect(await kafka.checkAcl(RULE)).toMatchObject({ allowed: true });
       expect(started.output!()).toContain('the schema is registered');
     },
