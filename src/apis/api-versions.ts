@@ -64,7 +64,8 @@ export function apiVersionsHandler(
       }
 
       // The request that precedes a SASL login is not compared, as in Apache Kafka. Clients send another after the login.
-      const broker = context.connection.loginPhase === undefined ? services.broker : undefined;
+      const isBeforeLogin = context.connection.loginPhase !== undefined;
+      const broker = isBeforeLogin ? undefined : services.broker;
       if (
         broker !== undefined &&
         clusterId !== null &&
@@ -75,7 +76,7 @@ export function apiVersionsHandler(
 
       const features = services.features();
       const supported = [...features.supported].filter(([, levels]) => context.apiVersion >= 4 || levels.min > 0);
-      if (isOwnClient(request.clientSoftwareName)) {
+      if (!isBeforeLogin && isOwnClient(request.clientSoftwareName)) {
         supported.push([OTTLA_FEATURE, { min: 1, max: 1 }]);
         if (services.hasSchemas?.() === true) supported.push([REGISTRY_FEATURE, { min: 1, max: 1 }]);
       }

@@ -111,8 +111,9 @@ export function metadataHandler(services: MetadataServices): Handler<typeof meta
         topicId: topic.topicId,
       }));
       // librdkafka forgets its brokers if a response has topics but no broker. If it has no topics, the empty list is
-      // the only sign of a failure before version 13. A malformed request gets Kafka's response.
-      const listsBrokers = topics.length > 0 && error !== 'INVALID_REQUEST';
+      // the only sign of a failure before version 13. A malformed request gets Kafka's response, and so does a client
+      // that has not logged in.
+      const listsBrokers = topics.length > 0 && error !== 'INVALID_REQUEST' && connection.loginPhase === undefined;
       const cluster = listsBrokers && {
         brokers: listedBrokers(metadata, connection),
         clusterId: metadata.clusterId,

@@ -14,6 +14,7 @@
  * Invariants:
  * - During a login, `peer.loginPhase` is set. The API dispatch then serves only ApiVersions, and only before the
  *   SaslHandshake request.
+ * - No response during a login describes the cluster, apart from Kafka's features in ApiVersions.
  * - Unless the state is `authenticated`, the connection hands this session only one frame at a time.
  * - A failure is reported to the client only after `connection.failed.authentication.delay.ms`.
  */
@@ -23,6 +24,7 @@ import type { ConnectionContext, Reply } from '../../wire/connection-context.ts'
 import { type ErrorName, errorCode } from '../../wire/errors.ts';
 import { frameBytes } from '../../wire/message-framing.ts';
 import { apiVersionsRequest } from '../../wire/schema/api-versions.ts';
+import { metadataRequest } from '../../wire/schema/metadata.ts';
 import { saslAuthenticateRequest, saslAuthenticateResponse } from '../../wire/schema/sasl-authenticate.ts';
 import { saslHandshakeRequest, saslHandshakeResponse } from '../../wire/schema/sasl-handshake.ts';
 import { type LoginTerms, OWN_HANDSHAKE_ID } from './login-terms.ts';
@@ -93,6 +95,13 @@ type State =
 /** The first byte of a GSS-API token. No API key begins with it. */
 const GSSAPI_TOKEN_TAG = 0x60;
 const CORRELATION_ID_OFFSET = 4;
+/**
+ * The requests for which dispatch returns ILLEGAL_SASL_STATE during an exchange. No other is even decoded, so that no
+ * handler's error response can describe the cluster. kafkajs learns of a refused token only from its Metadata request.
+ */
+const REFUSED_WITH_RESPONSE = new Set<number | undefined>(
+  [apiVersionsRequest, saslHandshakeRequest, metadataRequest].map(({ apiKey }) => apiKey),
+);
 /** The minimum time between two re-authentications of a connection, as in Kafka. */
 const REAUTHENTICATION_INTERVAL_MS = 1000;
 /**
@@ -265,8 +274,7 @@ export class SaslSession {
 
     const apiKey = apiKeyOf(frame);
     if (!isBare && apiKey !== saslAuthenticateRequest.apiKey) {
-      // In this phase, dispatch returns ILLEGAL_SASL_STATE in the request's own response type.
-      const refusal = responseOf(await this.#dispatch(frame, this.#peer));
+      const refusal = REFUSED_WITH_RESPONSE.has(apiKey) ? responseOf(await this.#dispatch(frame, this.#peer)) : null;
       return this.#fail(`API key ${apiKey} came instead of SaslAuthenticate`, refusal);
     }
     const request = isBare ? undefined : readRequest(saslAuthenticateRequest, saslAuthenticateResponse, frame);

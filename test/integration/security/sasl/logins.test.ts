@@ -114,7 +114,7 @@ describe('before authentication', () => {
     const right = authenticate(plainMessage('alice'));
     expect(await responsesTo(produce(0), produce(0))).toBe(0);
     expect(await responsesTo(handshake('PLAIN'), produce(0), produce(0))).toBe(1);
-    expect(await responsesTo(handshake('PLAIN'), produce(1), produce(1))).toBe(2);
+    expect(await responsesTo(handshake('PLAIN'), produce(1), produce(1))).toBe(1);
     expect(await responsesTo(handshake('PLAIN', 0), produce(0), produce(0))).toBe(1);
     expect(await responsesTo(handshake('PLAIN'), wrong, right, produce(0))).toBe(2);
     expect(await responsesTo(handshake('SCRAM-SHA-256'), authenticate('n,,n=carol,r=a'), produce(0))).toBe(2);
