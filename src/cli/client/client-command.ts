@@ -2,6 +2,7 @@
 
 import type { Command } from 'commander';
 import { LOOKUP_CLIENT_ID } from '../../base/client-traits.ts';
+import { OUTAGE_MAX_MS, RETRY_MS } from '../../toolkit/client/retry-times.ts';
 import { type Examples, examplesText } from '../help-text.ts';
 import { type ConnectionArguments, DEFAULT_ADDRESS } from './client-properties.ts';
 import { type ConnectionFlags, connectionOf } from './connection-flags.ts';
@@ -18,6 +19,8 @@ export interface ClientCommand extends ConnectionArguments {
   /** Whether the command deletes data or moves offsets. */
   readonly isDestructive: boolean;
   readonly isDryRun: boolean;
+  /** How long a request is retried after its first failure. */
+  readonly retryMs: number;
   /** False if the command works without a broker. */
   readonly usesBroker: boolean;
   /** The value of `--registry`, which may hold a password. */
@@ -63,6 +66,7 @@ export interface TypedCommand {
     readonly group?: unknown;
     readonly tombstone?: boolean;
     readonly dryRun?: boolean;
+    readonly timeout?: number;
   };
 }
 
@@ -84,6 +88,12 @@ function isLookup({ words: [name = '', action = ''], flags }: TypedCommand): boo
   return ADMIN_COMMANDS.includes(name) ? READING_ACTIONS.includes(action) : !RECORD_COMMANDS.includes(name);
 }
 
+/** A command that reads or writes records outlasts a broker's restart, unless its own timeout is shorter. */
+function retryMsOf({ words: [name = ''], flags: { timeout = OUTAGE_MAX_MS } }: TypedCommand): number {
+  const isLongRunning = RECORD_COMMANDS.includes(name) || name === 'verify';
+  return isLongRunning ? Math.max(RETRY_MS, Math.min(timeout, OUTAGE_MAX_MS)) : RETRY_MS;
+}
+
 export function clientCommandOf(typed: TypedCommand, run: ClientCommand['run']): ClientCommand {
   const { words, flags } = typed;
   const [name] = words;
@@ -95,6 +105,7 @@ export function clientCommandOf(typed: TypedCommand, run: ClientCommand['run']):
     controlsCluster: name === 'broker',
     isDestructive: isDestructive(typed),
     isDryRun: flags.dryRun === true,
+    retryMs: retryMsOf(typed),
     usesBroker: name !== 'completion' && !(name === 'schemas' && flags.registry !== undefined),
     registryUrl: flags.registry ?? null,
     clientId: isLookup(typed) ? LOOKUP_CLIENT_ID : `ottla-${name}`,

@@ -7,9 +7,7 @@ import type { Endpoint } from '../../config/listeners.ts';
 import { committedOffsets } from '../../toolkit/client/admin/committed-offsets.ts';
 import { listed, partitionName } from '../../toolkit/client/admin/phrases.ts';
 import type { ClientSession } from '../../toolkit/client/client-session.ts';
-import { ClusterClient } from '../../toolkit/client/cluster-client.ts';
 import { GroupConsumer, type GroupOptions } from '../../toolkit/client/consumer/group-consumer.ts';
-import { OUTAGE_MAX_MS } from '../../toolkit/client/consumer/group-member.ts';
 import type { RecordSource } from '../../toolkit/client/consumer/record-source.ts';
 import { type ReadLimits, type TopicStart, TopicsReader } from '../../toolkit/client/consumer/topics-reader.ts';
 import type { Isolation } from '../../toolkit/client/records/partition-requests.ts';
@@ -73,7 +71,7 @@ export async function openSource(context: Context, topics: readonly string[], fl
 
 async function hasCommitted({ client }: ClientSession, id: string): Promise<boolean> {
   const read = async () => committedOffsets({ client, id, coordinator: await client.coordinator('group', id) });
-  return (await client.retrying(read, OUTAGE_MAX_MS)).length > 0;
+  return (await client.retrying(read)).length > 0;
 }
 
 async function startOf(session: ClientSession, topic: string, flags: SourceFlags): Promise<ReadOptions['from']> {
@@ -126,7 +124,7 @@ function assignmentReporter(output: Output, { group }: Membership, startsAtEnd: 
 
 /** Opens connections apart from the command's own. */
 export function connect(
-  { session: { clock, timer }, properties }: Pick<Context, 'properties'> & { readonly session: ClientSession },
+  { session, properties }: Pick<Context, 'properties'> & { readonly session: ClientSession },
   bootstrap: readonly Endpoint[],
   clientId = 'ottla-consume',
 ): GroupOptions['coordination'] {
@@ -135,7 +133,7 @@ export function connect(
   // The command's own connections have proved the settings, so a failure is worth a retry.
   const brokers = new SocketBrokers({ bootstrap, properties, clientId, onFatal: () => undefined });
   return {
-    client: new ClusterClient({ clock, timer, signal: closed.signal, brokers }),
+    client: session.client.with({ signal: closed.signal, brokers }),
     close(): void {
       closed.abort(new TestkitError('OTTLA_NOT_RUNNING', 'The command has ended.'));
       brokers.close();

@@ -7,7 +7,7 @@ import { isLoopback } from '../../config/listeners.ts';
 import { checkedInput } from '../../toolkit/client/checked-input.ts';
 import type { ClientSession } from '../../toolkit/client/client-session.ts';
 import { ClusterClient } from '../../toolkit/client/cluster-client.ts';
-import { withPackageFailure } from '../../toolkit/client/request-errors.ts';
+import { stillRetrying, withPackageFailure } from '../../toolkit/client/request-errors.ts';
 import { KAFKA_OPERATIONS } from '../../toolkit/control-api/kafka-operations.ts';
 import type { OperationTable } from '../../toolkit/control-api/operation.ts';
 import { TestkitError } from '../../toolkit/public/errors.ts';
@@ -70,7 +70,13 @@ export async function runClientCommand(command: ClientCommand, streams: Standard
       ...httpGroupInsight(later, (): Promise<boolean> => hasFeature(client, OTTLA_FEATURE)),
       ...(isLocal && httpInsight(later)),
     };
-    const client: ClusterClient = new ClusterClient({ ...waits, brokers, insight });
+    const client: ClusterClient = new ClusterClient({
+      ...waits,
+      brokers,
+      insight,
+      retryMs: command.retryMs,
+      onOutage: (failure) => output.warn(stillRetrying(failure)),
+    });
     const session = { ...waits, random: systemRandom, client, warn: (message: string) => output.warn(message) };
 
     const http: Backend = httpBackend({ bootstrap, properties, session });

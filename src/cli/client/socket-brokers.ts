@@ -9,6 +9,7 @@ import { type Endpoint, formatEndpoint } from '../../config/listeners.ts';
 import { nodeClients } from '../../net/node-clients.ts';
 import { type NodeSocketFactory, openNodeSocket } from '../../net/node-socket.ts';
 import type { BrokerAddress, Brokers, Sender } from '../../toolkit/client/cluster-client.ts';
+import { REQUEST_TIMEOUT_MS } from '../../toolkit/client/retry-times.ts';
 import type { TestkitError } from '../../toolkit/public/errors.ts';
 import { type NodeClient, NodeUnavailableError } from '../../wire/node-client.ts';
 import { type ClientFailure, clientSockets } from './client-sockets.ts';
@@ -26,7 +27,6 @@ export interface SocketBrokersOptions {
 }
 
 const CONNECT_TIMEOUT_MS = 10_000;
-const REQUEST_TIMEOUT_MS = 30_000;
 
 export class SocketBrokers implements Brokers {
   readonly #options: SocketBrokersOptions;
@@ -36,6 +36,10 @@ export class SocketBrokers implements Brokers {
   readonly #bootstrapFailures = new Map<string, FailedAddress>();
   /** The address that responded last. Until there is one, a failure means that the settings are wrong. */
   #responding: Endpoint | null = null;
+  /** The addresses that have responded at some time, and so are known to be right. */
+  readonly #reached = new Set<string>();
+  /** When each address that has not responded since then failed last. */
+  readonly #failedAtMs = new Map<string, number>();
   #advertisedCheck: Promise<TestkitError | null> | null = null;
   #isClosed = false;
 
@@ -54,16 +58,25 @@ export class SocketBrokers implements Brokers {
     };
   }
 
-  /** The address that responded last comes first, so that a broker that is down does not delay every request. */
-  bootstrap(): readonly Sender[] {
-    const { bootstrap } = this.#options;
-    const addresses = this.#responding === null ? bootstrap : [...new Set([this.#responding, ...bootstrap])];
+  /**
+   * The address that responded last comes first, so that a broker that is down does not delay every request. The other
+   * brokers of the cluster replace those that have failed, so that a command outlives the broker that the user named.
+   */
+  bootstrap(known: Iterable<Endpoint> = []): readonly Sender[] {
+    let addresses = this.#options.bootstrap;
+    if (this.#responding !== null) {
+      const usual = distinct([this.#responding, ...addresses]);
+      const failedAtMs = (address: Endpoint): number => this.#failedAtMs.get(formatEndpoint(address)) ?? 0;
+      addresses = distinct([...usual, ...known])
+        .sort((a, b) => failedAtMs(a) - failedAtMs(b))
+        .slice(0, usual.length);
+    }
     return addresses.map((address) => this.#sender(address, (error) => this.#bootstrapFailed(address, error)));
   }
 
   at(address: BrokerAddress): Sender {
     return this.#sender(address, async (error) => {
-      if (this.#responding === null) return null;
+      if (this.#responding === null || this.#reached.has(formatEndpoint(address))) return null;
       this.#advertisedCheck ??= advertisedProblem(this.#probes, this.#responding, this.#failure(address, error));
       return this.#advertisedCheck;
     });
@@ -77,19 +90,24 @@ export class SocketBrokers implements Brokers {
   #sender(address: Endpoint, diagnose: (error: NodeUnavailableError) => Promise<TestkitError | null>): Sender {
     return {
       send: async (exchange, options) => {
+        const key = formatEndpoint(address);
         try {
           const connection = this.#probes.configured(address);
           const timeoutMs = this.#options.requestTimeoutMs ?? REQUEST_TIMEOUT_MS;
           const response = await connection.send(exchange, { timeoutMs, ...options });
           this.#responding = address;
+          this.#reached.add(key);
+          this.#failedAtMs.delete(key);
           // The broker now mutes the connection, and the command's own requests must not wait for a lookup's quota.
           if (options.clientId === LOOKUP_CLIENT_ID && isThrottled(response.body)) {
-            this.#connections.delete(formatEndpoint(address));
+            this.#connections.delete(key);
             connection.close();
           }
           return response;
         } catch (error) {
-          const problem = error instanceof NodeUnavailableError && !this.#isClosed ? await diagnose(error) : null;
+          if (!(error instanceof NodeUnavailableError) || this.#isClosed) throw error;
+          this.#failedAtMs.set(key, systemClock.monotonicMs());
+          const problem = await diagnose(error);
           if (problem !== null) this.#options.onFatal(problem);
           throw problem ?? error;
         }
@@ -128,6 +146,10 @@ export class SocketBrokers implements Brokers {
     }
     return connection;
   }
+}
+
+function distinct(addresses: readonly Endpoint[]): Endpoint[] {
+  return [...new Map(addresses.map((address) => [formatEndpoint(address), address])).values()];
 }
 
 function isThrottled(body: unknown): boolean {

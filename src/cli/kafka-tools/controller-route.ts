@@ -25,7 +25,7 @@ export function throughControllers(nodes: Brokers): Brokers {
       return (await quorumMetadata(active)) as unknown as Answer<Res>;
     },
   });
-  return { bootstrap: () => nodes.bootstrap().map(toActive), at: (address) => nodes.at(address) };
+  return { bootstrap: (known) => nodes.bootstrap(known).map(toActive), at: (address) => nodes.at(address) };
 }
 
 /** A controller does not serve Metadata. This substitute lists the controllers as brokers, and no topics. */

@@ -8,6 +8,7 @@ import type { Endpoint } from '../../config/listeners.ts';
 import { checkedInput } from '../../toolkit/client/checked-input.ts';
 import type { ClientSession } from '../../toolkit/client/client-session.ts';
 import { ClusterClient } from '../../toolkit/client/cluster-client.ts';
+import { stillRetrying } from '../../toolkit/client/request-errors.ts';
 import { KAFKA_OPERATIONS } from '../../toolkit/control-api/kafka-operations.ts';
 import type { OperationTable } from '../../toolkit/control-api/operation.ts';
 import { TestkitError } from '../../toolkit/public/errors.ts';
@@ -58,6 +59,7 @@ export interface Connection extends Pick<Context, 'bootstrap' | 'properties' | '
 /** With one of these, a command only reads, and so must not use up a fault of the application. */
 const LOOKUP_OPTIONS = ['list', 'describe', 'dry-run', 'generate'];
 const DEFAULT_API_TIMEOUT_MS = 60_000;
+const DEFAULT_DELIVERY_TIMEOUT_MS = 120_000;
 const ZOOKEEPER_WAIT_MS = 10_000;
 
 /** The connection closes when `ended` aborts. A refused login aborts it, because retries cannot fix that. */
@@ -118,10 +120,21 @@ export async function connect(
   ended.signal.addEventListener('abort', () => brokers.close());
 
   const waits = { clock: systemClock, timer: systemTimer, signal: ended.signal };
-  const client = new ClusterClient({ ...waits, brokers: usesControllers ? throughControllers(brokers) : brokers });
-  const session = { ...waits, random: systemRandom, client };
   const timeout = settings.get('default.api.timeout.ms');
   const timeoutMs = timeout === undefined ? DEFAULT_API_TIMEOUT_MS : parseInteger(timeout, 'default.api.timeout.ms');
+  // These are the limits of the Java clients. `tolerateSettings` has reported a value that is no number.
+  const limitMs = {
+    admin: timeoutMs,
+    producer: Number(settings.get('delivery.timeout.ms')) || DEFAULT_DELIVERY_TIMEOUT_MS,
+    consumer: Number.POSITIVE_INFINITY,
+  }[javaClient];
+  const client = new ClusterClient({
+    ...waits,
+    brokers: usesControllers ? throughControllers(brokers) : brokers,
+    remainingMs: () => limitMs,
+    onOutage: (failure) => output.warn(stillRetrying(failure)),
+  });
+  const session = { ...waits, random: systemRandom, client };
   if (waitMs !== 0) await waitForBrokers(client, { count: 1, timeoutMs: waitMs ?? timeoutMs, usesControllers });
 
   const kafka: Context['kafka'] = async (name, input) => {

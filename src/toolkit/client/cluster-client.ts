@@ -26,6 +26,7 @@ import type { BrokerInsight } from './broker-insight.ts';
 import { suggestion } from './checked-input.ts';
 import { missingApiError } from './missing-apis.ts';
 import { assertSuccess, isRetriable, requestError } from './request-errors.ts';
+import { REQUEST_TIMEOUT_MS, RETRY_MS } from './retry-times.ts';
 import { assertTopicName } from './topic-names.ts';
 
 export interface BrokerAddress {
@@ -37,8 +38,8 @@ export interface BrokerAddress {
 export type Sender = Pick<NodeClient, 'send'>;
 
 export interface Brokers {
-  /** The brokers to try, in order, for a request that any broker can serve. */
-  bootstrap(): readonly Sender[];
+  /** The brokers to try, in order, for a request that any broker can serve. The metadata has named those in `known`. */
+  bootstrap(known?: Iterable<BrokerAddress>): readonly Sender[];
   at(address: BrokerAddress): Sender;
 }
 
@@ -54,11 +55,18 @@ interface ClusterClientOptions extends Waits {
   readonly knownBrokers?: Map<number, BrokerAddress>;
   /** Replaces the client ID of the connections. */
   readonly clientId?: string;
+  /** How long a call is retried after its first failure. */
+  readonly retryMs?: number;
+  /** Replaces `retryMs` for a caller that has a deadline. It returns the time that a call has from now on. */
+  readonly remainingMs?: () => number;
+  /** Receives the last failure of a call that is still retried after the usual time. */
+  readonly onOutage?: (failure: TestkitError) => void;
 }
 
 export type TopicMetadata = MetadataResponse['topics'][number];
 
-const RETRY_TIMEOUT_MS = 15_000;
+/** A request has this long even after a deadline, so that a timeout of 0 still makes one attempt. */
+const REQUEST_TIMEOUT_MIN_MS = 5000;
 const RETRY_BACKOFF_MIN_MS = 2;
 const RETRY_BACKOFF_MAX_MS = 200;
 const COORDINATOR_KEY_TYPES = { group: 0, transaction: 1 } as const;
@@ -67,9 +75,9 @@ export class ClusterClient {
   readonly #options: ClusterClientOptions;
   readonly #addresses: Map<number, BrokerAddress>;
 
-  constructor(options: ClusterClientOptions) {
+  constructor(options: ClusterClientOptions, addresses = options.knownBrokers ?? new Map<number, BrokerAddress>()) {
     this.#options = options;
-    this.#addresses = options.knownBrokers ?? new Map();
+    this.#addresses = addresses;
   }
 
   get insight(): BrokerInsight | undefined {
@@ -78,7 +86,12 @@ export class ClusterClient {
 
   /** Returns a client with the same connections, whose requests only a fault that names their client ID can hit. */
   forLookups(): ClusterClient {
-    return new ClusterClient({ ...this.#options, clientId: LOOKUP_CLIENT_ID });
+    return this.with({ clientId: LOOKUP_CLIENT_ID });
+  }
+
+  /** Returns a client of the same cluster that differs in these options. */
+  with(options: Partial<ClusterClientOptions>): ClusterClient {
+    return new ClusterClient({ ...this.#options, ...options }, this.#addresses);
   }
 
   /** Whether a request is known to be denied. An optional request is then omitted, because every denial is logged. */
@@ -110,7 +123,7 @@ export class ClusterClient {
     let failure: unknown = new TestkitError('OTTLA_UNREACHABLE', 'No broker is running.');
     const { brokers, knownBrokers } = this.#options;
     const others = Array.from(knownBrokers?.values() ?? [], (address) => brokers.at(address));
-    for (const sender of [...brokers.bootstrap(), ...others]) {
+    for (const sender of [...brokers.bootstrap(this.#addresses.values()), ...others]) {
       try {
         return await this.#send(sender, exchange, options);
       } catch (error) {
@@ -181,15 +194,31 @@ export class ClusterClient {
     return found.nodeId;
   }
 
-  /** Repeats `attempt` while it fails with a retriable error. After the time limit, rejects with the last error. */
-  async retrying<T>(attempt: () => Promise<T>, timeoutMs = RETRY_TIMEOUT_MS): Promise<T> {
-    const { clock } = this.#options;
-    const deadlineMs = clock.monotonicMs() + timeoutMs;
+  /**
+   * Repeats `attempt` while it fails with a retriable error, and rejects with the last error when the time is over. That
+   * time starts at the first failure, which may be a timeout. Only a caller's own `timeoutMs` starts now.
+   */
+  async retrying<T>(attempt: () => Promise<T>, timeoutMs?: number): Promise<T> {
+    const { clock, retryMs = RETRY_MS, remainingMs } = this.#options;
+    const limitMs = timeoutMs ?? remainingMs?.();
+    const startMs = clock.monotonicMs();
+    let onOutage = timeoutMs === undefined ? this.#options.onOutage : undefined;
+    let failedAtMs: number | undefined;
+    let retriedMs = 0;
     for (let backoffMs = RETRY_BACKOFF_MIN_MS; ; backoffMs = Math.min(2 * backoffMs, RETRY_BACKOFF_MAX_MS)) {
       try {
         return await attempt();
       } catch (error) {
-        if (!isRetriable(error) || clock.monotonicMs() + backoffMs > deadlineMs) throw error;
+        const nowMs = clock.monotonicMs();
+        // After a longer gap, the process was probably suspended, which must not use up its retries.
+        retriedMs += Math.min(nowMs - (failedAtMs ?? nowMs), REQUEST_TIMEOUT_MS);
+        failedAtMs = nowMs;
+        const leftMs = limitMs === undefined ? retryMs - retriedMs : startMs + limitMs - nowMs;
+        if (!isRetriable(error) || leftMs < backoffMs) throw error;
+        if (retriedMs >= RETRY_MS) {
+          onOutage?.(error as TestkitError);
+          onOutage = undefined;
+        }
       }
       await pause(this.#options, backoffMs);
     }
@@ -200,10 +229,13 @@ export class ClusterClient {
     exchange: Exchange<Req, Res>,
     options: SendOptions<Req>,
   ): Promise<Answer<Res>> {
-    const { signal, clientId } = this.#options;
+    const { signal, clientId, remainingMs } = this.#options;
     signal.throwIfAborted();
+    // A broker that does not respond may take half of a caller's time, which leaves the rest for its successor.
+    const timeoutMs = Math.max(REQUEST_TIMEOUT_MIN_MS, Math.ceil((remainingMs?.() ?? Number.POSITIVE_INFINITY) / 2));
+    const sent = { ...(timeoutMs < REQUEST_TIMEOUT_MS && { timeoutMs }), ...options, ...(clientId && { clientId }) };
     try {
-      return await unlessAborted(sender.send(exchange, clientId ? { ...options, clientId } : options), signal);
+      return await unlessAborted(sender.send(exchange, sent), signal);
     } catch (cause) {
       if (cause instanceof NodeUnavailableError) throw new TestkitError('OTTLA_UNREACHABLE', cause.message, { cause });
       if (cause instanceof NodeVersionError) throw missingApiError(exchange.request, cause);

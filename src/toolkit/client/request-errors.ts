@@ -65,6 +65,15 @@ export function partitionError(action: string, error: ErrorName, message?: strin
   return new TestkitError('OTTLA_REQUEST_FAILED', failure.message, { kafkaError: error });
 }
 
+/** The message of a lost connection has no full stop. */
+export function sentenceOf({ message }: TestkitError): string {
+  return /[.?]$/.test(message) ? message : `${message}.`;
+}
+
+export function stillRetrying(failure: TestkitError): string {
+  return `${sentenceOf(failure)} Retrying.`;
+}
+
 /** Creates an error whose message suggests a command. */
 export function testkitError(code: OttlaErrorCode, text: Wording, options: { kafkaError?: string } = {}): TestkitError {
   return wordedError(text, (message) => new TestkitError(code, message, options));

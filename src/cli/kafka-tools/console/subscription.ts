@@ -6,7 +6,6 @@ import type { PartitionOffset } from '../../../toolkit/client/admin/committed-of
 import { partitionName } from '../../../toolkit/client/admin/phrases.ts';
 import type { TopicMetadata } from '../../../toolkit/client/cluster-client.ts';
 import { GroupConsumer, type GroupOptions, type Position } from '../../../toolkit/client/consumer/group-consumer.ts';
-import { OUTAGE_MAX_MS } from '../../../toolkit/client/consumer/group-member.ts';
 import type { Delivery } from '../../../toolkit/client/consumer/record-source.ts';
 import { type ReadLimits, type TopicStart, TopicsReader } from '../../../toolkit/client/consumer/topics-reader.ts';
 import type { Isolation } from '../../../toolkit/client/records/partition-requests.ts';
@@ -50,7 +49,7 @@ export class Subscription {
     this.#options = options;
     this.#output = output;
     const { isolation, reset } = options;
-    this.#limits = { isolation, reset, follow: true, describesBatches: true, retryMs: OUTAGE_MAX_MS };
+    this.#limits = { isolation, reset, follow: true, describesBatches: true };
   }
 
   async poll(): Promise<Delivery> {
@@ -86,7 +85,7 @@ export class Subscription {
     const { client, session } = this.#connection;
     const { topics: wanted, createsTopic, assigned } = this.#options;
     const request = () => client.metadata(typeof wanted === 'string' ? [wanted] : null, { create: createsTopic });
-    const metadata = await client.retrying(request, OUTAGE_MAX_MS);
+    const metadata = await client.retrying(request);
     this.#refreshAtMs = session.clock.monotonicMs() + REFRESH_MS;
     const topics = new Map(
       metadata.topics.filter((each) => this.#isWanted(each)).map(({ topicId, name }) => [`${name}/${topicId}`, name!]),

@@ -216,20 +216,23 @@ export function changeTopic<Req extends MessageSchema, Res extends MessageSchema
   client: ClusterClient,
   { action, exchange, body, resultOf, errorIfApplied }: TopicChange<Req, Res>,
 ): Promise<ValueOf<Res>> {
-  let mayBeApplied = false;
+  /** The requests that may have been applied. One attempt can send several, each to another broker. */
+  let sentCount = 0;
+  const counting = (version: number) => {
+    sentCount++;
+    return typeof body === 'function' ? body(version) : body;
+  };
   let needsController = false;
   return client.retrying(async () => {
-    const isRetryOfUnknown = mayBeApplied;
-    mayBeApplied = true;
     // A KRaft broker forwards the request. In a cluster with ZooKeeper, only the controller accepts it.
     const response = needsController
-      ? await client.send((await client.metadata([])).controllerId, exchange, { body })
-      : await client.sendToAny(exchange, { body });
+      ? await client.send((await client.metadata([])).controllerId, exchange, { body: counting })
+      : await client.sendToAny(exchange, { body: counting });
     const result = resultOf(response.body);
     const error = errorName(result.errorCode);
     needsController = error === 'NOT_CONTROLLER';
-    mayBeApplied = isRetryOfUnknown || error !== 'THROTTLING_QUOTA_EXCEEDED';
-    if (!(isRetryOfUnknown && error === errorIfApplied)) assertSuccess(action, result);
+    if (error === 'THROTTLING_QUOTA_EXCEEDED') sentCount--;
+    if (!(sentCount > 1 && error === errorIfApplied)) assertSuccess(action, result);
     return response.body;
   });
 }

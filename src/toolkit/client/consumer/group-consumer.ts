@@ -14,7 +14,7 @@ import type { ClientSession } from '../client-session.ts';
 import type { ClusterClient } from '../cluster-client.ts';
 import type { BatchRecord } from '../records/fetched-batches.ts';
 import { ClassicMember } from './classic-member.ts';
-import { type GroupMember, needsRejoin, OUTAGE_MAX_MS } from './group-member.ts';
+import { type GroupMember, needsRejoin } from './group-member.ts';
 import { ModernMember } from './modern-member.ts';
 import type { Delivery, RecordSource } from './record-source.ts';
 import { type ReadLimits, TopicsReader } from './topics-reader.ts';
@@ -153,7 +153,7 @@ export class GroupConsumer implements RecordSource {
       const offsets = new Map(positions.map(({ partition, offset }) => [partition, offset]));
       return { topic, partitions: [...offsets.keys()], from: { offsets }, awaitsPartitions: true };
     });
-    const reader = await TopicsReader.open(this.#session, starts, { ...this.#options.limits, retryMs: OUTAGE_MAX_MS });
+    const reader = await TopicsReader.open(this.#session, starts, this.#options.limits);
     this.#scannedEarlier = this.progress.scanned;
     this.#reading = { assignment, reader };
     return reader;

@@ -13,8 +13,6 @@ import type { ClusterClient } from '../cluster-client.ts';
 import { assertSuccess, isRetriable } from '../request-errors.ts';
 import { byTopic } from './consumer-protocol.ts';
 
-/** How long the coordinator or a partition's leader may be unavailable. */
-export const OUTAGE_MAX_MS = 60_000;
 export const REBALANCE_TIMEOUT_MS = 60_000;
 /** This leaves time to find the next coordinator before the session expires. */
 export const REQUEST_TIMEOUT_MS = 7000;
@@ -133,8 +131,8 @@ export abstract class GroupMember {
     return `group ${quoted(this.groupId)}`;
   }
 
-  protected async atCoordinator<Result>(send: (coordinator: number) => Promise<Result>): Promise<Result> {
-    const attempt = async (): Promise<Result> => {
+  protected atCoordinator<Result>(send: (coordinator: number) => Promise<Result>): Promise<Result> {
+    return this.client.retrying(async () => {
       try {
         this.#coordinator ??= await this.client.coordinator('group', this.groupId);
         return await send(this.#coordinator);
@@ -142,11 +140,6 @@ export abstract class GroupMember {
         if (isRetriable(error)) this.#coordinator = null;
         throw error;
       }
-    };
-    // The time limit starts at the first failure, because a rebalance may have taken minutes until then.
-    return attempt().catch((error: unknown) => {
-      if (!isRetriable(error)) throw error;
-      return this.client.retrying(attempt, OUTAGE_MAX_MS);
     });
   }
 }

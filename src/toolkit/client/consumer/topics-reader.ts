@@ -17,8 +17,6 @@ export interface ReadLimits extends Pick<ReadOptions, 'isolation' | 'follow' | '
   readonly untilMs?: number | undefined;
   /** Ends each partition at the first record that `untilMs` omits, so that a commit cannot pass it. */
   readonly stopsAtLater?: boolean;
-  /** How long a partition may be unreadable. */
-  readonly retryMs?: number;
 }
 
 interface Topic {
@@ -79,12 +77,11 @@ export class TopicsReader implements RecordSource {
     const topic = topics[this.#pollCount++ % topics.length];
     if (topic === undefined) return { records: [] };
     const { reader } = topic;
-    const { retryMs } = this.#limits;
     // An idle topic must not delay one that has records.
     const mayWait = topics.length === 1 || this.#idlePollCount >= topics.length;
     const waitMs = mayWait ? Math.ceil(IDLE_WAIT_MS / topics.length) : 0;
     const before = offsetSum(reader);
-    const records = await reader.poll({ waitMs, ...(retryMs !== undefined && { retryMs }) });
+    const records = await reader.poll({ waitMs });
     const scanned = Math.max(0, offsetSum(reader) - before);
     this.#scanned += scanned;
     this.#idlePollCount = scanned === 0 ? this.#idlePollCount + 1 : 0;
@@ -102,10 +99,10 @@ export class TopicsReader implements RecordSource {
   }
 
   #open(start: TopicStart): Promise<Reader> {
-    const { isolation, describesBatches, reset, retryMs } = this.#limits;
+    const { isolation, describesBatches, reset } = this.#limits;
     const onDeleted: ReadOptions['onDeleted'] = (range) => this.#limits.onDeleted?.(start.topic, range);
     const options = { ...start, isolation, describesBatches, reset, onDeleted, follow: this.#follows };
-    return Reader.open(this.#session, options, retryMs);
+    return Reader.open(this.#session, options);
   }
 
   /** The records that arrived in time may not have been read yet, so each topic is still read to its present end. */

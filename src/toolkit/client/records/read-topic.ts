@@ -77,20 +77,22 @@ export function wantedCount({ atLeast, timeoutMs }: Query): number {
 }
 
 async function readInto<Result extends Sink>(
-  session: ClientSession,
+  caller: ClientSession,
   given: Query,
   newSink: () => Result,
 ): Promise<Result> {
-  const { clock } = session;
-  const { atLeast = 0, timeoutMs = defaultWaitMs(session) } = given;
+  const { clock } = caller;
+  const { atLeast = 0, timeoutMs = defaultWaitMs(caller) } = given;
   const query = { ...given, timeoutMs };
   const wanted = wantedCount(given);
   const matcher =
     query.filter === undefined
       ? null
-      : new RecordMatcher(session, { ...query, decoder: new RecordDecoder(session, query) });
+      : new RecordMatcher(caller, { ...query, decoder: new RecordDecoder(caller, query) });
   const deadlineMs = clock.monotonicMs() + timeoutMs;
   const remainingMs = (): number => Math.max(0, deadlineMs - clock.monotonicMs());
+  // A read that waits for nothing has no deadline, so its timeout limits only the retries.
+  const session = { ...caller, client: caller.client.with(wanted > 0 ? { remainingMs } : { retryMs: timeoutMs }) };
   for (;;) {
     const sink = newSink();
     try {
@@ -124,16 +126,15 @@ interface Collecting {
 /** Returns a sentence if an open transaction hides records that the caller would otherwise take for absent. */
 async function collect(session: ClientSession, query: Query, collecting: Collecting): Promise<string[]> {
   const { sink, matcher, wanted, remainingMs } = collecting;
-  const { topic, partition, isolation, atLeast = 0, timeoutMs = WAIT_DEFAULT_MS } = query;
+  const { topic, partition, isolation, atLeast = 0 } = query;
   const options = { topic, isolation, partitions: partition === undefined ? undefined : [partition] };
-  const retryMs = (): number => (wanted > 0 ? remainingMs() : timeoutMs);
   let blocked = await awaitMarkers(session, topic);
-  const reader = await Reader.open(session, { ...options, follow: wanted > 0 }, retryMs());
+  const reader = await Reader.open(session, { ...options, follow: wanted > 0 });
   let readCount = 0;
   // The time limit applies to waiting. Records that already exist are read even if that takes longer.
   while (!reader.isCaughtUp || sink.count < wanted) {
     const isLate = reader.isCaughtUp && remainingMs() === 0;
-    let records = await reader.poll({ waitMs: retryMs(), retryMs: retryMs() });
+    let records = await reader.poll(wanted > 0 ? { waitMs: remainingMs() } : {});
     readCount += records.length;
     // The next poll is about as large as this one, and records that are not kept must count too.
     const pollBytes = sink instanceof RecordCollection && matcher === null ? 0 : memoryOf(records);
@@ -168,8 +169,9 @@ async function readRest(
   add: (records: RecordData[]) => Promise<void>,
 ): Promise<void> {
   const offsets = new Map(progress.map(({ partition, offset }) => [partition, offset]));
-  const reader = await Reader.open(session, { ...options, from: { offsets } }, WAIT_DEFAULT_MS);
-  while (!reader.isCaughtUp) await add(await reader.poll({ retryMs: WAIT_DEFAULT_MS }));
+  const client = session.client.with({ remainingMs: () => WAIT_DEFAULT_MS });
+  const reader = await Reader.open({ ...session, client }, { ...options, from: { offsets } });
+  while (!reader.isCaughtUp) await add(await reader.poll());
 }
 
 export function memoryOf(records: readonly RecordData[]): number {

@@ -67,7 +67,6 @@ export interface ReadOptions {
 
 export interface PollOptions {
   readonly waitMs?: number;
-  readonly retryMs?: number;
   /** Fetches only these partitions, and decodes about `bytes` of each. */
   readonly share?: { readonly partitions: ReadonlySet<number>; readonly bytes: number };
 }
@@ -136,14 +135,14 @@ export class Reader {
     this.#refreshAtMs = session.clock.monotonicMs() + METADATA_AGE_MAX_MS;
   }
 
-  /** Resolves when the start offsets are fixed. `retryMs` limits the retries while a partition has no leader. */
-  static async open(session: ClientSession, options: ReadOptions, retryMs?: number): Promise<Reader> {
+  /** Resolves when the start offsets are fixed. */
+  static async open(session: ClientSession, options: ReadOptions): Promise<Reader> {
     assertTopicName(options.topic);
     return session.client.retrying(async () => {
       const reader = new Reader(session, options, await session.client.topic(options.topic));
       await reader.#seek();
       return reader;
-    }, retryMs);
+    });
   }
 
   /** Whether every record that existed when the reader opened has been returned. */
@@ -161,9 +160,9 @@ export class Reader {
 
   /**
    * Returns the next records. The list is empty if none arrive within `waitMs` or 250 ms, whichever is less. Rejects with
-   * OTTLA_NOT_FOUND if the topic is deleted, and with the last error if a partition is unreadable for `retryMs`.
+   * OTTLA_NOT_FOUND if the topic is deleted, and with the last error if a partition stays unreadable.
    */
-  async poll({ waitMs = FETCH_WAIT_MS, retryMs, share }: PollOptions = {}): Promise<RecordData[]> {
+  async poll({ waitMs = FETCH_WAIT_MS, share }: PollOptions = {}): Promise<RecordData[]> {
     const { client, clock } = this.#session;
     const records: RecordData[] = [];
     if (this.#budget.isSpent()) await this.#budget.nextIteration();
@@ -176,7 +175,7 @@ export class Reader {
         // The cursors have passed these records, so they must be returned. A lasting error recurs in the next poll.
         if (records.length === 0) throw error;
       }
-    }, retryMs);
+    });
     return records;
   }
 

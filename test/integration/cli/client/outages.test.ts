@@ -1,0 +1,28 @@
+import { PassThrough } from 'node:stream';
+import { expect, it } from 'vitest';
+import { clientCli, outputOf } from '../../../support/clients/client-cli.ts';
+import { startTestkit } from '../../../support/clusters/front-ends.ts';
+import { until } from '../../../support/until.ts';
+
+it('writes and reads each record once, although the only broker that the commands were given is killed', async () => {
+  const kafka = await startTestkit('cluster', { topics: [{ name: 'lines', partitions: 3, replicas: 3 }] });
+  const { brokers } = await kafka.describeCluster();
+  const { partitions } = await kafka.topic('lines');
+  const leader = brokers.find(({ nodeId }) => nodeId === partitions[0]!.leader)!;
+  const cli = clientCli('--bootstrap', `${leader.host}:${leader.port}`);
+  const [input, stdout] = [new PassThrough(), new PassThrough()];
+  let printed = '';
+  stdout.on('data', (chunk) => {
+    printed += chunk;
+  });
+  const consuming = cli('consume lines --partition 0 --from-beginning --max 2', { stdout });
+  const producing = cli('produce lines', { input });
+  input.write('before\n');
+  await until(() => printed === 'before\n');
+
+  await kafka.kill(leader.nodeId);
+  input.end('after\n');
+  await Promise.all([outputOf(producing), outputOf(consuming)]);
+  expect(printed).toBe('before\nafter\n');
+  expect(await kafka.records('lines')).toHaveLength(2);
+});
