@@ -10,7 +10,7 @@ import { checkRecords } from '../records/batch-plan.ts';
 import type { EncodedRecord, RecordDraft } from '../records/encoded-record.ts';
 import { recordSize } from '../records/fetched-batches.ts';
 import { IdleProducers } from '../records/idle-producers.ts';
-import { isHashed, sampledPartitioner } from '../records/key-sample.ts';
+import { KeyPlacer } from '../records/key-placer.ts';
 import { partitionOf } from '../records/partitioner.ts';
 import { Producer } from '../records/producer.ts';
 import {
@@ -39,6 +39,7 @@ export class CopyWriter {
   readonly #idle = new IdleProducers();
   /** A producer's compression and partitioner are fixed, so there is one for each combination that occurs. */
   readonly #producers = new Map<string, Producer>();
+  #placer: KeyPlacer | undefined;
   #target: TargetTopic | undefined;
   /** Only a dry run has this. */
   #preview: TargetPreview | undefined;
@@ -61,10 +62,11 @@ export class CopyWriter {
       this.#assertPartitions(this.partitionCount);
     }
 
-    const copies = this.#copiesOf(records, this.partitionCount ?? 1);
-    if (named === undefined && progress.sampled === undefined && copies.some(isHashed))
-      progress.sampled = await sampledPartitioner(session, metadata, copies);
-    const partitioner = named ?? progress.sampled ?? 'java';
+    const unplaced = this.#copiesOf(records, this.partitionCount ?? 1);
+    this.#placer ??= new KeyPlacer(session, progress.sampled);
+    const { records: copies, partitioner } =
+      named === undefined ? await this.#placer.place(metadata, unplaced) : { records: unplaced, partitioner: named };
+    progress.sampled = this.#placer.evident;
     // Such a record may have fitted its topic only because its batch was compressed.
     const hasLarge = records.some((record) => recordSize(record) > (batchBytesMax ?? 1024 * 1024) / 2);
     const compression = hasLarge ? 'gzip' : 'none';

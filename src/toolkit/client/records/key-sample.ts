@@ -1,5 +1,5 @@
 /**
- * Reads a bounded sample of a topic's newest keys, to find the partitioner of the topic's other producers. The user did
+ * Reads a bounded sample of a topic's newest keys, to find where the topic's other producers put them. The user did
  * not ask for these requests, so they use up no fault, and are not sent if they would be denied.
  */
 
@@ -13,22 +13,15 @@ import * as header from '../../../wire/records/record-batch.ts';
 import { RecordError } from '../../../wire/records/record-error.ts';
 import { TestkitError } from '../../public/errors.ts';
 import type { RecordData } from '../../public/records.ts';
-import type { Partitioner } from '../../public/schemas.ts';
 import { type LocatedPartition, logRanges, partitionsOf } from '../admin/log-offsets.ts';
 import { partitionName } from '../admin/phrases.ts';
 import type { ClientSession } from '../client-session.ts';
 import type { TopicMetadata } from '../cluster-client.ts';
 import { isRetriable, partitionError, withPackageFailure } from '../request-errors.ts';
-import type { EncodedRecord } from './encoded-record.ts';
 import { BatchDecoder, batchesOf, readLargeBatch } from './fetched-batches.ts';
 import { type FetchedPartition, readError, sendFetch } from './partition-requests.ts';
-import { evidentPartitioner, type KeyPlace, partitionerOfRepeatedKeys } from './partitioner.ts';
 
-/** The limits of a sample from one leader. `offsets` applies to each partition. */
-interface Depth {
-  readonly offsets: number;
-  readonly bytes: number;
-}
+export type Depth = keyof typeof LIMITS;
 
 interface Sample {
   readonly records: readonly RecordData[];
@@ -36,56 +29,22 @@ interface Sample {
   readonly isComplete: boolean;
 }
 
-/** The first depth keeps a small write fast. The second is for large records, and for a few keys that repeat. */
-const DEPTHS: readonly Depth[] = [
-  { offsets: 8, bytes: 128 * 1024 },
-  { offsets: 256, bytes: 4 * 1024 * 1024 },
-];
-const PARTITIONS_PER_LEADER = 8;
+const MIB = 1024 * 1024;
+/** The limits for a leader that has records in `count` partitions. `offsets` applies to each partition. */
+const LIMITS = {
+  /** This keeps a small write fast. */
+  shallow: () => ({ partitions: 8, offsets: 8, bytes: MIB / 8 }),
+  /** This is for large records, for a few keys that repeat, and for the place of a particular key. */
+  deep: (count: number) => ({ partitions: count, offsets: 256, bytes: Math.min(Math.ceil(count / 8), 4) * 4 * MIB }),
+  /** This is for a tombstone whose key is older than that. */
+  deepest: (count: number) => ({ partitions: count, offsets: Math.ceil(65_536 / count), bytes: 32 * MIB }),
+} as const;
 /** Once a leader has responded, the others get this long, because the write may not need one that is frozen. */
 const SLOW_LEADER_MS = 500;
 
-/** Whether the record's partition depends on the hash of its key. */
-export function isHashed({ key, partition }: EncodedRecord): boolean {
-  return key !== null && partition === undefined;
-}
-
-/** Returns the partitioner that a write of these records should follow, or null if the topic has no evidence. */
-export async function sampledPartitioner(
-  session: ClientSession,
-  topic: TopicMetadata,
-  records: readonly EncodedRecord[],
-): Promise<Partitioner | null> {
-  const partitionCount = topic.partitions.length;
-  if (partitionCount <= 1) return null;
+export function sampleKeys(session: ClientSession, topic: string, depth: Depth): Promise<Sample> {
   const lookup = { ...session, client: session.client.forLookups() };
-  let repeated: KeyPlace[] = [];
-  for (const depth of DEPTHS) {
-    const sample = await lookup.client.retrying(() => sampleTopic(lookup, topic.name!, depth));
-    const places = newestPlaces(sample.records);
-    const evident = evidentPartitioner([...places.values()], partitionCount);
-    if (evident !== null) return evident;
-
-    const keys = new Set(records.filter(isHashed).map(({ key }) => key!.toString('latin1')));
-    repeated = [...places].flatMap(([key, place]) => (keys.has(key) ? place : []));
-    if (sample.isComplete || repeated.length === keys.size) break;
-  }
-  return partitionerOfRepeatedKeys(repeated, partitionCount);
-}
-
-/** Returns each key once, newest first. Tombstones come last, because they may have missed their keys. */
-function newestPlaces(records: readonly RecordData[]): Map<string, KeyPlace> {
-  const sorted = records.toSorted(
-    (a, b) => Number(a.value === null) - Number(b.value === null) || b.timestamp - a.timestamp || b.offset - a.offset,
-  );
-  const places = new Map<string, KeyPlace>();
-  for (const { key, partition } of sorted) {
-    // librdkafka does not hash an empty key.
-    if (!key?.length) continue;
-    const text = key.toString('latin1');
-    if (!places.has(text)) places.set(text, { key, partition });
-  }
-  return places;
+  return lookup.client.retrying(() => sampleTopic(lookup, topic, depth));
 }
 
 /** Rejects only if no leader can be read for now, in which case the write could not succeed either. */
@@ -111,7 +70,8 @@ async function sampleTopic(session: ClientSession, name: string, depth: Depth): 
       resolve();
     });
   });
-  return { records: samples.flatMap(({ records }) => records), isComplete: samples.every((each) => each.isComplete) };
+  const isComplete = samples.length === reads.length && samples.every((each) => each.isComplete);
+  return { records: samples.flatMap(({ records }) => records), isComplete };
 }
 
 /** A corrupt batch, a missing codec or a refused read does not prevent a write. */
@@ -128,30 +88,38 @@ async function sampleLeader(
   depth: Depth,
 ): Promise<Sample> {
   const ranges = await logRanges(session.client, partitions);
-  // If partitions were added, only the last ones are certain to have no keys from before that.
-  const tails = partitions
-    .flatMap((each) => {
-      const { startOffset = 0, endOffset = 0 } = ranges.get(partitionName(each)) ?? {};
-      const offset = Math.max(startOffset, endOffset - depth.offsets);
-      return offset < endOffset ? { partition: each.partition, offset, count: endOffset - startOffset } : [];
-    })
-    .slice(-PARTITIONS_PER_LEADER);
-  if (tails.length === 0) return { records: [], isComplete: true };
+  const filled = partitions.flatMap((each) => {
+    const { startOffset = 0, endOffset = 0 } = ranges.get(partitionName(each)) ?? {};
+    return startOffset < endOffset ? { partition: each.partition, startOffset, endOffset } : [];
+  });
+  if (filled.length === 0) return { records: [], isComplete: true };
 
-  const offsets = new Map(tails.map(({ partition, offset }) => [partition, offset]));
+  const limits = LIMITS[depth](filled.length);
+  // If partitions were added, only the last ones are certain to have no keys from before that.
+  const tails = filled.toReversed().slice(0, limits.partitions);
+  const offsets = new Map(
+    tails.map(({ partition, startOffset, endOffset }) => [
+      partition,
+      Math.max(startOffset, endOffset - limits.offsets),
+    ]),
+  );
   const { responses, throttleTimeMs } = await sendFetch(session.client, partitions[0]!.leader!, {
     topics: [{ topic: topic.name!, topicId: topic.topicId, offsets }],
     isolation: 'read_uncommitted',
-    maxBytes: depth.bytes,
-    partitionMaxBytes: depth.bytes,
+    maxBytes: limits.bytes,
+    partitionMaxBytes: limits.bytes,
   });
   if (throttleTimeMs > 0 && responses.length === 0) {
     const problem = `A quota prevents reading the keys of topic ${quoted(topic.name!)}, so new keys may be hashed as by java.`;
     session.warn?.(`${problem} Set the partitioner if its producers use another.`);
     return { records: [], isComplete: true };
   }
-  const records = await decodeTails(session, topic, responses[0]?.partitions ?? [], { offsets, bytesMax: depth.bytes });
-  return { records, isComplete: records.length >= tails.reduce((sum, { count }) => sum + count, 0) };
+  const records = await decodeTails(session, topic, responses[0]?.partitions ?? [], {
+    offsets,
+    bytesMax: limits.bytes,
+  });
+  const offsetCount = filled.reduce((sum, { startOffset, endOffset }) => sum + endOffset - startOffset, 0);
+  return { records, isComplete: records.length >= offsetCount };
 }
 
 async function decodeTails(

@@ -19,6 +19,8 @@ const ODDS = {
   /** Older keys no longer count, because the producers or the partition count may have changed since. */
   certain: 1e6,
 } as const;
+/** Every smaller partition count is tried, so only this many of the newest keys are weighed for each. */
+const FORMER_COUNT_KEYS = 64;
 
 const HASHES: Readonly<Record<Partitioner, ((key: Buffer) => number) | null>> = {
   java: positiveMurmur2,
@@ -61,20 +63,48 @@ export function partitionersThatFit(
 
 /** Returns the partitioner that explains distinct keys, given newest first, unless chance may explain them too. */
 export function evidentPartitioner(places: readonly KeyPlace[], partitionCount: number): Partitioner | null {
+  // librdkafka does not hash an empty key.
+  const hashed = places.filter(({ key }) => key?.length);
+  // However many partitions there are, a single key may have been written to one of them by name.
+  if (hashed.length < 2) return null;
+
   const candidates = CLIENT_PARTITIONERS.map((name) => ({ name, odds: 1 }));
-  let best = candidates[0]!;
-  for (const { key, partition } of places) {
+  for (const { key, partition } of hashed) {
     for (const each of candidates)
       each.odds *= partitionOf(key, partitionCount, each.name) === partition ? partitionCount : ODDS.stray;
-    best = candidates.reduce((one, other) => (other.odds > one.odds ? other : one));
-    if (best.odds >= ODDS.certain) break;
+    if (likeliest(candidates).odds >= ODDS.certain) break;
   }
-  return best.odds >= ODDS.sufficient ? best.name : null;
+  const best = likeliest(candidates);
+  if (best.odds >= ODDS.sufficient) return best.name;
+
+  const newest = hashed.slice(0, FORMER_COUNT_KEYS);
+  const former = likeliest(
+    CLIENT_PARTITIONERS.map((name) => ({ name, odds: oddsIfGrown(name, newest, partitionCount) })),
+  );
+  // Each former count is another way to fit by chance.
+  return former.odds >= ODDS.sufficient * partitionCount ? former.name : null;
 }
 
-/** Keys that are too few to be evidence for other writes still decide a write that replaces or deletes them. */
-export function partitionerOfRepeatedKeys(places: readonly KeyPlace[], partitionCount: number): Partitioner | null {
-  return places.length === 0 ? null : (partitionersThatFit(CLIENT_PARTITIONERS, places, partitionCount)[0] ?? null);
+/** Returns the best odds if partitions were added, so that the older keys were hashed for a smaller count. */
+function oddsIfGrown(name: Partitioner, places: readonly KeyPlace[], partitionCount: number): number {
+  const hashes = places.map(({ key }) => HASHES[name]!(key!));
+  let best = 0;
+  for (let formerCount = 1; formerCount < partitionCount; formerCount++) {
+    let oddsIfAllNew = 1;
+    let odds = 1;
+    for (const [index, { partition }] of places.entries()) {
+      const factor = (count: number): number => (hashes[index]! % count === partition ? partitionCount : ODDS.stray);
+      odds = Math.max(odds, oddsIfAllNew) * factor(formerCount);
+      oddsIfAllNew *= factor(partitionCount);
+    }
+    best = Math.max(best, odds);
+  }
+  return best;
+}
+
+/** Of equal candidates, the first wins. */
+function likeliest<Candidate extends { readonly odds: number }>(candidates: readonly Candidate[]): Candidate {
+  return candidates.reduce((one, other) => (other.odds > one.odds ? other : one));
 }
 
 /** Returns null unless the keys of a copy's source rule out Java's partitioner, and fit another partitioner. */

@@ -22,7 +22,7 @@ import { type PlannedBatch, planBatches, recordInput } from './batch-plan.ts';
 import { compressedBatch } from './compressed-batch.ts';
 import type { EncodedRecord } from './encoded-record.ts';
 import { IdleProducers, type ProducerIdentity } from './idle-producers.ts';
-import { isHashed, sampledPartitioner } from './key-sample.ts';
+import { KeyPlacer, type PlacedRecords } from './key-placer.ts';
 import { type TargetTopic, targetTopics } from './target-topics.ts';
 
 export interface TopicRecords {
@@ -36,7 +36,7 @@ export interface WriteOptions {
   readonly compression?: CompressionType | undefined;
   /** Distributes the records that have neither a key nor a partition round-robin. */
   readonly spread?: boolean | undefined;
-  /** Defaults to the one that the topic's newest keys agree with, or else to Java's. */
+  /** By default, a `KeyPlacer` follows the keys that the topic has. */
   readonly partitioner?: Partitioner | undefined;
   /** With 1, the leader does not wait for its followers. Defaults to -1, which stands for all in-sync replicas. */
   readonly acks?: -1 | 1;
@@ -104,8 +104,7 @@ export class Producer {
   readonly #compression: CompressionType;
   readonly #spreads: boolean;
   readonly #partitioner: Partitioner | undefined;
-  /** Each topic is sampled once, so that a long input does not change its partitioner halfway. */
-  readonly #sampled = new Map<string, Partitioner>();
+  readonly #placers = new Map<string, KeyPlacer>();
   readonly #acks: number;
   readonly #isIdempotent: boolean;
   readonly #isStreaming: boolean;
@@ -190,13 +189,14 @@ export class Producer {
       const { topicId, partitions } = topic.metadata;
       const { batchBytesMax } = topic;
       const nextPartition = this.#spreads ? await this.#idle.roundRobin.of(this.#session.client, topic) : null;
+      const { records, partitioner } = await this.#place(topic, input.records);
       const options = {
         nameOf: input.nameOf ?? nameByIndex,
         compression: this.#compression,
-        partitioner: this.#partitioner ?? (await this.#partitionerOf(topic, input.records)),
+        partitioner,
         nextPartition,
       };
-      const planned = async () => runTimeSliced(planBatches(topic, input.records, options), budget);
+      const planned = async () => runTimeSliced(planBatches(topic, records, options), budget);
       const plan = await planned().catch((error: unknown) => {
         throw blame(error, `topics/${input.topic}`);
       });
@@ -218,10 +218,10 @@ export class Producer {
     return queues;
   }
 
-  async #partitionerOf({ name, metadata }: TargetTopic, records: readonly EncodedRecord[]): Promise<Partitioner> {
-    if (!this.#sampled.has(name) && records.some(isHashed))
-      this.#sampled.set(name, (await sampledPartitioner(this.#session, metadata, records)) ?? 'java');
-    return this.#sampled.get(name) ?? 'java';
+  async #place({ name, metadata }: TargetTopic, records: readonly EncodedRecord[]): Promise<PlacedRecords> {
+    if (this.#partitioner !== undefined) return { records, partitioner: this.#partitioner };
+    if (!this.#placers.has(name)) this.#placers.set(name, new KeyPlacer(this.#session));
+    return this.#placers.get(name)!.place(metadata, records);
   }
 
   #newIdentity(inputs: readonly TopicRecords[]): Promise<ProducerIdentity> {

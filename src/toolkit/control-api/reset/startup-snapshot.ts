@@ -2,7 +2,7 @@
 import { runTimeSliced, type Steps } from '../../../base/steps.ts';
 import { buildBatch, type RecordInput } from '../../../wire/records/records.ts';
 import type { NodeOperation, TestkitNode } from '../link/cluster-links.ts';
-import { type Seed, seedPartition } from '../seeds/seed.ts';
+import { type Seed, seedPartitioner } from '../seeds/seed.ts';
 import type { HeldCluster } from './held-cluster.ts';
 import { storedConfigs, topicSettings } from './restorable-configs.ts';
 import type { StartupConfigs, TopicShape } from './startup-state.ts';
@@ -90,8 +90,9 @@ function* seeded(topic: StoredTopic, seed: Seed, nowMs: number): Steps<StoredTop
     log.batches.push(buildBatch({ baseOffset: log.endOffset, timestampType, nowMs, records: log.open }));
     Object.assign(log, { endOffset: log.endOffset + log.open.length, open: [], openBytes: 0 });
   };
+  const partitionAt = seedPartitioner(seed, topic.partitions.length);
   for (const [position, { key, value, headers, timestamp }] of seed.records.entries()) {
-    const index = seedPartition(seed, position, topic.partitions.length);
+    const index = partitionAt(position);
     // A topic that was already on disk may have more partitions than its specification.
     while (logs.length <= index) logs.push(newLog());
     const log = logs[index]!;

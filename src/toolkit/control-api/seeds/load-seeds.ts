@@ -22,7 +22,7 @@ import { retentionOf } from '../../client/records/target-topics.ts';
 import { TestkitError } from '../../public/errors.ts';
 import type { TopicDetails } from '../../public/topics.ts';
 import { loadedBoundaries, type ShareBoundaries } from '../boundaries.ts';
-import { recordName, SEED_SKIPPED, type Seed, seedPartition } from './seed.ts';
+import { recordName, SEED_SKIPPED, type Seed, seedPartitioner } from './seed.ts';
 import type { JournalEntry, SeedJournal } from './seed-journal.ts';
 
 export interface Seeding {
@@ -55,10 +55,8 @@ export async function loadSeeds(session: ClientSession, seeding: Seeding): Promi
     } else if (seed.records.length === 0) {
       logger.warn('the seed has no records', { topic: name });
     } else {
-      const records = seed.records.map((record, index) => ({
-        ...record,
-        partition: seedPartition(seed, index, partitions.length),
-      }));
+      const partitionAt = seedPartitioner(seed, partitions.length);
+      const records = seed.records.map((record, index) => ({ ...record, partition: partitionAt(index) }));
       if (records.some(({ timestamp }) => timestamp !== undefined)) {
         const counts = partitions.map(() => 0);
         for (const { partition } of records) if (partition < counts.length) counts[partition]!++;
@@ -112,7 +110,7 @@ async function warnOfLostSeed(
     records: [seeded],
   } = seed;
   if (seeded === undefined) return;
-  const partition = seedPartition(seed, 0, partitions.length);
+  const partition = seedPartitioner(seed, partitions.length)(0);
   try {
     const [first] = await readTopic(session, { topic, partition, max: 1, isolation: 'read_uncommitted' });
     const isSame = first !== undefined && isDeepStrictEqual([first.key, first.value], [seeded.key, seeded.value]);

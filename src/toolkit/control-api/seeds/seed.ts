@@ -60,14 +60,26 @@ export function seedOf(topic: string, given: unknown, options: ProduceOptions = 
   return { ...seed, records: records.map((record, index) => recordForSchemas(record, index, options, subject)) };
 }
 
-/** The startup and every reset put a record in the same partition. */
-export function seedPartition({ records, partitioner }: Seed, index: number, partitionCount: number): number {
-  const { key, partition } = records[index]!;
-  return (
-    partition ??
-    partitionOf(key, partitionCount, partitioner) ??
-    (partitioner === 'random' ? index % partitionCount : 0)
-  );
+/**
+ * Returns a function that must be called for each of the seed's records in order. The startup and every reset put a
+ * record in the same partition. As in other writes, a tombstone follows a value that names its partition.
+ */
+export function seedPartitioner({ records, partitioner }: Seed, partitionCount: number): (index: number) => number {
+  const pinned = new Map<string, number>();
+  return (index) => {
+    const { key, value, partition } = records[index]!;
+    if (key !== null && partitioner === undefined && (partition !== undefined || pinned.size > 0)) {
+      const text = key.toString('latin1');
+      if (value === null) return partition ?? pinned.get(text) ?? partitionOf(key, partitionCount)!;
+      if (partition === undefined) pinned.delete(text);
+      else pinned.set(text, partition);
+    }
+    return (
+      partition ??
+      partitionOf(key, partitionCount, partitioner) ??
+      (partitioner === 'random' ? index % partitionCount : 0)
+    );
+  };
 }
 
 /** Names a record as the user knows it, for error messages. */

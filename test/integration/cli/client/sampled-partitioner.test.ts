@@ -1,6 +1,7 @@
 // A keyed write that names no partitioner follows the keys that the topic already has.
 import { PassThrough, Readable } from 'node:stream';
 import { afterAll, beforeEach, describe, expect, onTestFinished, test } from 'vitest';
+import { SeededRandom } from '../../../../src/base/seeded-random.ts';
 import { runTool } from '../../../../src/cli/kafka-tools/run-tool.ts';
 import { Broker, connect, type NewRecord, type Partitioner } from '../../../../src/index.ts';
 import { partitionOf } from '../../../../src/toolkit/client/records/partitioner.ts';
@@ -11,8 +12,10 @@ const recordsOf = (keys: readonly string[], more: Partial<NewRecord> = {}): NewR
   keys.map((key) => ({ key, value: 'v', ...more }));
 const KEYS = keysOf('key');
 const NEW_KEYS = keysOf('new');
-const placed = (partitioner: Partitioner, keys: readonly string[]): (number | null)[] =>
-  keys.map((key) => partitionOf(Buffer.from(key), 6, partitioner));
+const placed = (partitioner: Partitioner, keys: readonly string[], count = 6): (number | null)[] =>
+  keys.map((key) => partitionOf(Buffer.from(key), count, partitioner));
+const CLIENTS = ['java', 'librdkafka', 'sarama'] as const;
+const partitionsOf = (records) => records.map(({ partition }) => partition);
 
 const config = { 'num.partitions': 6 };
 const broker = await Broker.start({ port: 0, ephemeral: true, config });
@@ -28,10 +31,10 @@ async function expectAllAs(partitioner: Partitioner, count: number, kafka = brok
   expect(records).toHaveLength(count);
 }
 
-beforeEach(() => broker.reset());
+beforeEach(() => broker.reset({ deleteTopics: true }));
 afterAll(() => broker.stop());
 
-describe.each(['java', 'librdkafka', 'sarama'] as const)('a topic of %s', (partitioner) => {
+describe.each(CLIENTS)('a topic of %s', (partitioner) => {
   test.each<[string, () => Promise<unknown>]>([
     ['produce()', () => written(NEW_KEYS)],
     ['HTTP', async () => written(NEW_KEYS, await connect(broker.bootstrapServers))],
@@ -81,7 +84,11 @@ test('the newest keys decide after the producers have changed', async () => {
 
 test('keys that no partitioner explains are no evidence', async () => {
   await fill('random');
-  expect(await written(KEYS)).toEqual(placed('java', KEYS));
+  const kept = KEYS.map((key, n) => (CLIENTS.some((name) => placed(name, [key])[0] === n % 6) ? n % 6 : null));
+  expect(await written([...NEW_KEYS, ...KEYS])).toEqual([
+    ...placed('java', NEW_KEYS),
+    ...placed('java', KEYS).map((partition, n) => kept[n] ?? partition),
+  ]);
 });
 
 test('a single key may fit by chance, so it decides only a write that repeats it', async () => {
@@ -90,6 +97,135 @@ test('a single key may fit by chance, so it decides only a write that repeats it
   expect(await written(['alice'])).toEqual(placed('librdkafka', ['alice']));
   expect(await written(KEYS)).toEqual(placed('java', KEYS));
 });
+
+test.each([3, 50])('a key that was pinned in %i partitions decides for no other key', async (partitions) => {
+  await broker.createTopic('t', { partitions });
+  const [partition] = placed('librdkafka', ['a'], partitions);
+  await broker.produce('t', [{ key: 'a', value: 'v', partition }]);
+  expect(await written(['a', ...KEYS])).toEqual([partition, ...placed('java', KEYS, partitions)]);
+});
+
+test.each(Array.from({ length: 25 }, (_, seed) => seed))(
+  'no key depends on the others of its call, with seed %i',
+  async (seed) => {
+    const random = new SeededRandom(seed);
+    const partitions = [2, 3, 6, 20][random.below(4)];
+    const keys = keysOf(`seed-${seed}`, 6);
+    const history = Array.from({ length: 1 + random.below(6) }, () => {
+      const key = keys[random.below(4)];
+      const places = [...CLIENTS.flatMap((name) => placed(name, [key], partitions)), random.below(partitions)];
+      return {
+        key,
+        value: random.below(5) === 0 ? null : 'v',
+        partition: places[random.below(4)],
+        timestamp: Date.now(),
+      };
+    });
+    const noise = Array.from({ length: [0, 20, 300][random.below(3)] }, () => ({ value: 'v' }));
+    const call = keys.map((key) => ({ key, value: random.below(2) === 0 ? null : 'v' }));
+    const write = async (topic, records) => {
+      await broker.createTopic(topic, { partitions });
+      await broker.produce(topic, [...history, ...noise]);
+      return partitionsOf(await broker.produce(topic, records));
+    };
+
+    const alone = await Promise.all(call.map((record) => write(record.key, [record])));
+    expect(await write('together', call)).toEqual(alone.flat());
+  },
+);
+
+describe("a tombstone goes to its key's newest value", () => {
+  const tombstones = recordsOf(KEYS, { value: null });
+  const deletions = async () =>
+    new Map(
+      (await broker.records('t')).flatMap(({ key, value, partition }) =>
+        value === null ? [[String(key), partition]] : [],
+      ),
+    );
+  const byKey = (partitions) => new Map(KEYS.map((key, n) => [key, partitions[n]]));
+  const earlier = (keys = KEYS) => recordsOf(keys, { timestamp: Date.now() - 1000 });
+
+  test.each<[string, () => Promise<unknown>]>([
+    ['produce()', () => broker.produce('t', tombstones)],
+    ['HTTP', async () => (await connect(broker.bootstrapServers)).produce('t', tombstones)],
+    ['--tombstone', () => outputOf(cli(['produce', 't', '--tombstone', ...KEYS]))],
+    ['--json', () => outputOf(cli(['produce', 't', '--json', ...tombstones.map((each) => JSON.stringify(each))]))],
+    ['copy', () => outputOf(cli('copy source t'))],
+  ])('with %s, although newer keys follow another partitioner', async (_, write) => {
+    await broker.produce('source', tombstones);
+    await fill('java', earlier());
+    await fill('librdkafka', recordsOf(keysOf('service', 20)));
+    await write();
+    expect(await deletions()).toEqual(byKey(placed('java', KEYS)));
+  });
+
+  test.each([
+    [40, 200],
+    [3, 5000],
+  ])('in %i partitions, after %i other records', async (partitions, count) => {
+    await broker.createTopic('t', { partitions });
+    await fill('java', earlier());
+    await fill('librdkafka', recordsOf(keysOf('service', count)));
+    expect(partitionsOf(await broker.produce('t', tombstones))).toEqual(placed('java', KEYS, partitions));
+  });
+
+  test('if the key has moved, was pinned or is empty', async () => {
+    await fill('java', earlier());
+    await fill('librdkafka');
+    await broker.produce('t', recordsOf(['pinned', ''], { partition: 5 }));
+    const positions = await broker.produce('t', recordsOf([...KEYS, 'pinned', '', 'absent'], { value: null }));
+    expect(partitionsOf(positions)).toEqual([...placed('librdkafka', KEYS), 5, 5, ...placed('librdkafka', ['absent'])]);
+  });
+
+  test('if the same call or an earlier part of a pipe has written that value', async () => {
+    await fill('java', earlier([...KEYS, ...NEW_KEYS]));
+    await fill('librdkafka', recordsOf(keysOf('service', 20)));
+    const call = [...recordsOf(NEW_KEYS), { key: 'pinned', value: 'v', partition: 5 }];
+    const positions = await broker.produce('t', [...call, ...call.map(({ key }) => ({ key, value: null }))]);
+    const expected = [...placed('librdkafka', NEW_KEYS), 5];
+    expect(partitionsOf(positions)).toEqual([...expected, ...expected]);
+
+    const input = new PassThrough();
+    const running = outputOf(cli('produce t --key-separator : --null -', { input }));
+    input.write(`absent:-\n${KEYS.map((key) => `${key}:v\n`).join('')}`);
+    await broker.records('t', { atLeast: 83 });
+    input.end(KEYS.map((key) => `${key}:-\n`).join(''));
+    await running;
+    const deleted = await deletions();
+    expect(KEYS.map((key) => deleted.get(key))).toEqual(placed('librdkafka', KEYS));
+  });
+
+  test('in a seed, also after a reset', async () => {
+    const records = [...recordsOf(KEYS, { partition: 5 }), ...tombstones];
+    const seeded = await Broker.start({ port: 0, ephemeral: true, topics: [{ name: 't', partitions: 6, records }] });
+    onTestFinished(() => seeded.stop());
+    expect(partitionsOf(await seeded.records('t'))).toEqual(Array(24).fill(5));
+    await seeded.produce('t', recordsOf(NEW_KEYS));
+    await seeded.reset();
+    expect(partitionsOf(await seeded.records('t'))).toEqual(Array(24).fill(5));
+  });
+});
+
+test.each<[Partitioner, number, number, number]>([
+  ['java', 1, 2, 0],
+  ['java', 1, 6, 0],
+  ['java', 3, 6, 0],
+  ['librdkafka', 3, 4, 0],
+  ['librdkafka', 1, 6, 2],
+  ['sarama', 4, 12, 1],
+  ['librdkafka', 3, 6, 20],
+])(
+  'values follow %s after %i partitions became %i, and %i more keys came',
+  async (partitioner, before, after, more) => {
+    await broker.createTopic('t', { partitions: before });
+    await fill(partitioner, recordsOf([...KEYS, ...NEW_KEYS], { timestamp: Date.now() - 1000 }));
+    await broker.addPartitions('t', { count: after - before });
+    if (more > 0) await fill(partitioner, recordsOf(keysOf('later', more)));
+    expect(await written(KEYS)).toEqual(placed(partitioner, KEYS, after));
+    const deleted = await broker.produce('t', recordsOf(NEW_KEYS, { value: null }));
+    expect(partitionsOf(deleted)).toEqual(placed(partitioner, NEW_KEYS, before));
+  },
+);
 
 test('a pipe keeps its partitioner while another producer writes', async () => {
   await fill('librdkafka');
