@@ -1,4 +1,5 @@
 /** Decides whether a broker that a command reaches without an address belongs to the current directory's project. */
+import { dirname, resolve } from 'node:path';
 import { pathOutside } from '../io/path-outside.ts';
 import { attempt } from '../io/process-identity.ts';
 import { repositoryRoot } from '../io/repository-root.ts';
@@ -8,8 +9,24 @@ export function isInThisProject(startedIn: string): boolean {
   // The paths cannot be compared if the working directory was deleted.
   const isInside = attempt(() => {
     const root = repositoryRoot('.');
-    if (root !== null) return pathOutside(root, startedIn) === null;
-    return pathOutside('.', startedIn) === null || pathOutside(startedIn, '.') === null;
+    return root === null
+      ? pathOutside('.', startedIn) === null || isWithin(startedIn)
+      : pathOutside(root, startedIn) === null;
   });
   return isInside === true;
+}
+
+/** Whether the directory is the current one or one of its parents. */
+export function isWithin(directory: string): boolean {
+  return attempt(() => pathOutside(directory, '.') === null) === true;
+}
+
+/** Returns the current directory's parents in its Git repository, in which the project's own broker would be started. */
+export function parentsInRepository(): string[] {
+  const parents: string[] = [];
+  attempt(() => {
+    const root = repositoryRoot('.');
+    for (let path = resolve('.'); root !== null && path !== root; path = dirname(path)) parents.push(dirname(path));
+  });
+  return parents;
 }

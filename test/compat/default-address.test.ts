@@ -1,5 +1,5 @@
 // Two projects use the default port, on a machine with a network of its own.
-import { mkdirSync, realpathSync, writeFileSync } from 'node:fs';
+import { mkdirSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { ottlaMainPath } from '../support/clusters/brokers.ts';
@@ -16,13 +16,13 @@ async function projects() {
   onTestFinished(folder.remove);
   const machine = await startMachine({ setUp: '', hasOwnNetwork: true });
   onTestFinished(machine.stop);
-  return ['shop', 'shop/tests', 'shop-2'].map((name) => {
-    const cwd = join(realpathSync(folder.path), name);
+  const project = (cwd) => {
     mkdirSync(cwd);
     const spawn = (line, env?) =>
       machine.start(['sh', '-c', `exec "$0" "$1" ${line}`, process.execPath, ottlaMainPath()], cwd, env);
     return {
       cwd,
+      at: (name) => project(join(cwd, name)),
       stderrOf: (line, { exitCode = 0, env = {} } = {}) => outputOf(spawn(`${line} >/dev/null`, env), exitCode),
       async start(flags) {
         const broker = spawn(`--ephemeral --topic orders ${flags}`);
@@ -30,7 +30,8 @@ async function projects() {
         await until(broker.output, (output) => output.includes('process id'));
       },
     };
-  });
+  };
+  return ['shop', 'shop/tests', 'shop-2'].map((name) => project(join(realpathSync(folder.path), name)));
 }
 
 describe.skipIf(namespaces.kind === 'missing')(suiteTitle('a command without an address', namespaces), () => {
@@ -89,6 +90,22 @@ describe.skipIf(namespaces.kind === 'missing')(suiteTitle('a command without an 
     await owner.stderrOf('reset', { exitCode: 2 });
     writeFileSync(join(other.cwd, '.git'), 'gitdir: ../.git/worktrees/shop-2');
     await other.stderrOf('reset', { exitCode: 2 });
+  });
+
+  test("may change a parent folder's broker from a repository, unless that has its own broker or data", async () => {
+    const [owner, below] = await projects();
+    await owner.start('');
+    writeFileSync(join(below.cwd, '.git'), 'gitdir: ../.git/modules/tests');
+    const inner = below.at('src');
+    for (const { stderrOf } of [below, inner])
+      expect(await stderrOf('topics empty orders')).not.toContain('started in');
+
+    mkdirSync(join(below.cwd, 'data'));
+    writeFileSync(join(below.cwd, 'data/meta.properties'), '');
+    for (const { stderrOf } of [below, inner]) await stderrOf('reset', { exitCode: 2 });
+    rmSync(join(below.cwd, 'data'), { recursive: true });
+    await below.start('--port 29092');
+    for (const { stderrOf } of [below, inner]) await stderrOf('reset', { exitCode: 2 });
   });
 
   test("prints one message if this directory has a broker too, also when it follows the other's cluster", async () => {

@@ -1,8 +1,6 @@
 /** Words the notice that says whose broker a command uses, and the refusal to change another project's broker. */
 import { type Endpoint, formatEndpoint } from '../../config/listeners.ts';
-import { pathOutside } from '../../io/path-outside.ts';
-import { attempt } from '../../io/process-identity.ts';
-import { isInThisProject } from '../../local/whose-broker.ts';
+import { isInThisProject, isWithin } from '../../local/whose-broker.ts';
 import { shellWord } from '../invocation.ts';
 import { disruptionOn, type Instance, isSelected } from '../running-brokers.ts';
 import { type Detour, hasOtherDataThan, type LocalBrokers } from './local-brokers.ts';
@@ -37,7 +35,9 @@ export function doubtAboutBroker(address: Endpoint, local: LocalBrokers, detour:
   const startedIn = detour?.startedIn ?? owner?.workingDirectory;
   const isOwn = local.instances.some((each) => isSelected(each, { kind: 'default' }));
   const hasStoppedBroker = owner !== undefined && hasOtherDataThan(owner);
-  const isForeign = startedIn !== undefined && !isOwn && (hasStoppedBroker || !isInThisProject(startedIn));
+  const mayUse = (directory: string): boolean =>
+    isInThisProject(directory) || (isWithin(directory) && !local.hasNearerBroker);
+  const isForeign = startedIn !== undefined && !isOwn && (hasStoppedBroker || !mayUse(startedIn));
   if (!isForeign && local.ownAddress === null) return null;
 
   const endpoint = formatEndpoint(address);
@@ -60,9 +60,4 @@ function ownerOf({ port }: Endpoint, instances: readonly Instance[]): Instance |
   // A killed broker has released its port, and a start lists a port that another broker may have.
   const candidates = instances.filter((each) => disruptionOn(each, port) !== 'down');
   return candidates.find(({ state }) => state !== 'starting') ?? candidates[0];
-}
-
-/** The paths cannot be compared if the working directory was deleted. */
-function isWithin(directory: string): boolean {
-  return attempt(() => pathOutside(directory, '.') === null) === true;
 }

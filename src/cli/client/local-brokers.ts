@@ -3,6 +3,7 @@ import { existsSync } from 'node:fs';
 import { systemTimer } from '../../base/system.ts';
 import { type Endpoint, formatEndpoint, isLoopback, isWildcardAddress } from '../../config/listeners.ts';
 import { systemPlace } from '../../io/process-records.ts';
+import { parentsInRepository } from '../../local/whose-broker.ts';
 import { META_PROPERTIES } from '../../log/directory/directory-files.ts';
 import { acceptsConnections } from '../../net/text-sockets.ts';
 import { CLUSTER_FILE } from '../../quorum/directory-contents.ts';
@@ -23,6 +24,8 @@ export interface LocalBrokers {
   readonly instances: readonly Instance[];
   /** The address of this directory's broker. It is set if the command uses the default address, and that is another one. */
   readonly ownAddress: string | null;
+  /** Whether a parent directory in this repository has a broker or its data. It is set only for the default address. */
+  readonly hasNearerBroker: boolean;
 }
 
 /** The given address has failed, so the command uses the rest of a cluster that was started in another directory. */
@@ -39,12 +42,16 @@ export function instancesAt(addresses: readonly Endpoint[]): Promise<Instance[]>
 /** Every command calls this, so the search is quick. `isDefault` means that the user gave no address. */
 export async function findLocalBrokers(addresses: readonly Endpoint[], isDefault: boolean): Promise<LocalBrokers> {
   const isOwn = (each: Instance): boolean => isDefault && sharesNetwork(each) && isSelected(each, { kind: 'default' });
-  const found = await runningInstances((each) => hasAnyAddress(each, addresses) || isOwn(each), { isQuick: true });
+  const parents = isDefault ? parentsInRepository() : [];
+  const isNear = ({ workingDirectory }: Instance): boolean => parents.includes(workingDirectory);
+  const isWanted = (each: Instance): boolean => hasAnyAddress(each, addresses) || isOwn(each) || isNear(each);
+  const found = await runningInstances(isWanted, { isQuick: true });
   const instances = found.filter((each) => hasAnyAddress(each, addresses));
 
   const [ownAddress] = found.filter(isOwn).flatMap(clientAddresses);
   const missesOwn = ownAddress !== undefined && !(await reachesOneOf(instances.filter(isOwn), addresses[0]!));
-  return { instances, ownAddress: missesOwn ? ownAddress : null };
+  const hasNearerBroker = found.some(isNear) || parents.some(hasData);
+  return { instances, ownAddress: missesOwn ? ownAddress : null, hasNearerBroker };
 }
 
 /** Another server may have taken the port of a killed broker. */
@@ -109,8 +116,11 @@ async function missedInstances(given: readonly Endpoint[]): Promise<Instance[]> 
 
 /** A copy of the cluster's data counts as other data too, although it has the same cluster ID. */
 export function hasOtherDataThan(cluster: Instance): boolean {
-  const hasData = [META_PROPERTIES, CLUSTER_FILE].some((name) => existsSync(`${DEFAULT_DATA_DIR}/${name}`));
-  return hasData && !isSelected(cluster, { kind: 'default' });
+  return hasData('.') && !isSelected(cluster, { kind: 'default' });
+}
+
+function hasData(directory: string): boolean {
+  return [META_PROPERTIES, CLUSTER_FILE].some((name) => existsSync(`${directory}/${DEFAULT_DATA_DIR}/${name}`));
 }
 
 function hasAddress(instance: Instance, address: Endpoint): boolean {
