@@ -2,12 +2,11 @@
 import { isWhitespace } from '../../toolkit/json/json-literals.ts';
 import { TestkitError } from '../../toolkit/public/errors.ts';
 import { peek } from './input-encoding.ts';
-import { PIECE_BYTES_MAX, splitInput } from './split-input.ts';
+import { CARRIAGE_RETURN, LINE_FEED, PIECE_BYTES_MAX, splitInput } from './split-input.ts';
 
 /** Input that begins with more whitespace than this is read line by line. */
 const LEADING_WHITESPACE_MAX = 64 * 1024;
 const [QUOTE, BACKSLASH, COMMA, OPEN_ARRAY, CLOSE_ARRAY, OPEN_OBJECT, CLOSE_OBJECT] = Buffer.from('"\\,[]{}');
-const [LINE_FEED, CARRIAGE_RETURN] = [0x0a, 0x0d];
 
 export interface JsonInput {
   readonly isArray: boolean;

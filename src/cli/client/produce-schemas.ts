@@ -2,9 +2,10 @@
 import { quoted } from '../../base/phrases.ts';
 import type { EncodedRecord } from '../../toolkit/client/records/encoded-record.ts';
 import { RecordEncoder } from '../../toolkit/client/schemas/record-encoder.ts';
+import { isFromThisCluster } from '../../toolkit/client/schemas/record-origin.ts';
+import { LookupNeeded } from '../../toolkit/client/schemas/registered-messages.ts';
 import { carriedId } from '../../toolkit/client/schemas/schema-ids.ts';
 import type { Context } from './context.ts';
-import type { Output } from './output.ts';
 import type { InputFlags } from './record-input.ts';
 
 export interface SchemaFlags extends InputFlags {
@@ -36,16 +37,27 @@ export function encoderOf({ session, output }: Context, topic: string, flags: Sc
   });
 }
 
-/** Returns a function that warns of the first key, and of the first value, that keeps the schema id that it came with. */
+/**
+ * Returns a function that warns of the first key, and of the first value, that keeps the schema id that it came with,
+ * unless it was read from this cluster. Call it through `afterLookups`.
+ */
 export function schemaIdWarner(
-  output: Output,
+  { session, output }: Context,
   flags: SchemaFlags,
-): (records: { given: EncodedRecord; written: EncodedRecord }, name: string) => void {
+): (line: { given: EncodedRecord; written: EncodedRecord; piece: Buffer }, name: string) => void {
   let fields = FIELDS.filter((field) => flags.keepSchemaIds !== true && !flags[`${field}Format`]);
-  return ({ given, written }, name) => {
+  const isLocalByOrigin = new Map<string, boolean>();
+  return ({ given, written, piece }, name) => {
+    const { origin } = given;
     for (const field of fields) {
       const id = carriedId(field, given);
       if (id === null || given[field] !== written[field]) continue;
+      if (origin && !isLocalByOrigin.has(origin)) {
+        throw new LookupNeeded(async () => {
+          isLocalByOrigin.set(origin, await isFromThisCluster(session, { record: given, field, json: piece }));
+        });
+      }
+      if (origin && isLocalByOrigin.get(origin)) continue;
       fields = fields.filter((each) => each !== field);
       output.warn(
         `The ${field} of ${name} seems to have the schema id ${id}, which is written unchanged and may name another schema here. ${ID_REMEDY}`,

@@ -1,14 +1,29 @@
-/** The warnings of `ottla produce` about its input. Each appears once, and none changes what is written. */
+/** The warnings of `ottla produce` about its input. Each appears once, and none changes the records. */
 import { quoted } from '../../base/phrases.ts';
 import { flagWith, ottlaClient, wording } from '../../base/suggestion.ts';
 import type { EncodedRecord } from '../../toolkit/client/records/encoded-record.ts';
-import { expiredRecordFinder, opensJsonDocument } from '../../toolkit/client/records/input-mistakes.ts';
+import { opensJsonDocument } from '../../toolkit/client/records/input-mistakes.ts';
+import {
+  expiredRecordFinder,
+  oldRecordKeeper,
+  UNLIMITED_RETENTION_NOTE,
+} from '../../toolkit/client/records/old-records.ts';
 import type { Context } from './context.ts';
+import type { Output } from './output.ts';
+import { CARRIAGE_RETURN, MARK, textLines } from './split-input.ts';
 
-export function expiryWarner(
-  { session, output }: Context,
-  topic: string,
-): (records: readonly EncodedRecord[], nameOf: (index: number) => string) => Promise<void> {
+/** Must be called before each write. */
+type ExpiryCheck = (records: readonly EncodedRecord[], nameOf: (index: number) => string) => Promise<void>;
+
+/** For a topic that the command has created. */
+export function expiryPreventer({ session, output }: Context, topic: string): ExpiryCheck {
+  const keep = oldRecordKeeper(session, topic);
+  return async (records, nameOf) => {
+    if (await keep(records, nameOf)) output.warn(UNLIMITED_RETENTION_NOTE);
+  };
+}
+
+export function expiryWarner({ session, output }: Context, topic: string): ExpiryCheck {
   const findExpired = expiredRecordFinder(session, topic);
   let hasWarned = false;
   return async (records, nameOf) => {
@@ -22,20 +37,41 @@ export function expiryWarner(
   };
 }
 
-/** Passes the lines on, and checks the first one that is not empty. */
-export async function* warningOfSplitJson(
-  { output }: Context,
-  input: AsyncIterable<Buffer[]>,
-): AsyncGenerator<Buffer[]> {
+/** Yields the lines of a text, and warns if they are probably not the records that were meant. */
+export async function* checkedLines({ output }: Context, input: AsyncIterable<Buffer>): AsyncGenerator<Buffer[]> {
   let first: Buffer | undefined;
-  for await (const lines of input) {
+  for await (const lines of textLines(warningOfJoinedFiles(output, input))) {
     if (first === undefined) {
       first = lines.find(({ length }) => length > 0);
-      if (first !== undefined && opensJsonDocument(first))
-        output.warn(
-          "The input looks like JSON that spans several lines, but each line becomes a record. To write it as one record, add --delimiter ''. For one record per document, pipe it through jq -c . (or jq -c '.[]' for the items of an array).",
-        );
+      if (first !== undefined) warnOfFirstLine(output, first);
     }
-    yield lines;
+    // A program that writes CRLF to a text stream on Windows doubles the CR.
+    yield lines.map((line) => (line[line.length - 1] === CARRIAGE_RETURN ? line.subarray(0, -1) : line));
+  }
+}
+
+function warnOfFirstLine(output: Output, line: Buffer): void {
+  if (opensJsonDocument(line)) {
+    output.warn(
+      "The input looks like JSON that spans several lines, but each line becomes a record. To write it as one record, add --delimiter ''. For one record per document, pipe it through jq -c . (or jq -c '.[]' for the items of an array).",
+    );
+  } else if (line.indexOf(CARRIAGE_RETURN) !== line.lastIndexOf(CARRIAGE_RETURN)) {
+    output.warn(
+      "The first line has several carriage returns, which are written as data. If they end your records, add --delimiter '\\r'.",
+    );
+  }
+}
+
+/** A byte order mark inside a line may be data, so it stays. */
+async function* warningOfJoinedFiles(output: Output, input: AsyncIterable<Buffer>): AsyncGenerator<Buffer> {
+  let hasWarned = false;
+  for await (const chunk of input) {
+    if (!hasWarned && chunk.includes(MARK) && /[^\r\n\ufeff]\ufeff/.test(chunk.toString())) {
+      hasWarned = true;
+      output.warn(
+        'A line has a byte order mark inside it, which is written as data. If you have concatenated files, end each with a line break.',
+      );
+    }
+    yield chunk;
   }
 }

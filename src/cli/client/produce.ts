@@ -25,11 +25,11 @@ import {
   warnOfStrayTombstones,
 } from './partitioner-choice.ts';
 import { encoderOf, type SchemaFlags, schemaIdWarner } from './produce-schemas.ts';
-import { expiryWarner, warningOfSplitJson } from './produce-warnings.ts';
+import { checkedLines, expiryPreventer, expiryWarner } from './produce-warnings.ts';
 import { collectHeaderFormat } from './record-formats.ts';
 import { recordParser } from './record-input.ts';
 import { keySeparator, type Separator, separator } from './separators.ts';
-import { splitInput, textLines } from './split-input.ts';
+import { splitInput, splitText } from './split-input.ts';
 import { chunksOf, endOfInputKeys } from './standard-input.ts';
 
 interface ProduceFlags extends SchemaFlags {
@@ -153,7 +153,8 @@ async function writeAll(
   const missing = await session.client.topic(topic, 'The other topics are').catch((error: unknown) => error);
   await producer.prepare([{ topic, records: [] }]);
   const { partitions } = (await producer.targets([topic]))[0]!.metadata;
-  if (missing instanceof TestkitError && missing.code === 'OTTLA_NOT_FOUND') {
+  const isNew = missing instanceof TestkitError && missing.code === 'OTTLA_NOT_FOUND';
+  if (isNew) {
     // The name of a broker's first topic cannot be a typing error for another.
     const { topics } = await session.client.retrying(() => session.client.metadata(null));
     if (topics.every(({ name, isInternal }) => isInternal || name === topic))
@@ -164,22 +165,23 @@ async function writeAll(
 
   const hasValueSchema = encoder.schemaOf('value') !== undefined;
   const parseText = recordParser(flags, hasValueSchema, (number) => input.nameOf(number));
-  const warnOfSchemaId = schemaIdWarner(output, flags);
-  const warnOfExpiry = expiryWarner(context, topic);
+  const warnOfSchemaId = schemaIdWarner(context, flags);
+  // An old --timestamp may be meant to expire.
+  const checkExpiry = (isNew && flags.timestamp === undefined ? expiryPreventer : expiryWarner)(context, topic);
   const input: Input =
     values.length > 0
       ? { pieces: [values.map((value) => Buffer.from(value))], nameOf: numbered('value') }
       : await splitStandardInput(context, flags, hasValueSchema);
-  const encoded = (given: EncodedRecord, name: string): EncodedRecord | Promise<EncodedRecord> =>
+  const encoded = (given: EncodedRecord, piece: Buffer, name: string): EncodedRecord | Promise<EncodedRecord> =>
     afterLookups(() => {
       const written = encoder.encode(given, 0, name);
-      warnOfSchemaId({ given, written }, name);
+      warnOfSchemaId({ given, written, piece }, name);
       return written;
     });
   const parse: PieceParser<Buffer> = (piece, number) => {
     const given = parseText(piece, number);
     if (given === null || !(encoder.mayAffect(given) || mayCarryId(given))) return given;
-    return encoded(given, input.nameOf(number));
+    return encoded(given, piece, input.nameOf(number));
   };
 
   let written = 0;
@@ -187,10 +189,10 @@ async function writeAll(
     for await (const { records, numbers } of parseAhead(input.pieces, parse, partitions.length)) {
       if (records.length === 0) continue;
       const nameOf = (index: number): string => input.nameOf(numbers[index]!);
+      if (flags.json === true || flags.timestamp !== undefined) await checkExpiry(records, nameOf);
       const positions = await producer.send({ topic, records, nameOf });
       written += records.length;
 
-      if (flags.json === true || flags.timestamp !== undefined) await warnOfExpiry(records, nameOf);
       if (output.isJson) await output.print(positions.map(positionLine).join(''));
       if (values.length === 0 && context.input().isTTY !== true) output.progress(`Wrote ${counted(written, 'record')}`);
     }
@@ -216,8 +218,9 @@ async function splitStandardInput(context: Context, flags: ProduceFlags, hasValu
   const isText = (delimiter !== '' && !Buffer.isBuffer(delimiter)) || hasValueSchema || valueFormat !== undefined;
   const remedy = "Save it as UTF-8, or write it unchanged as one record with --delimiter ''.";
   const bytes = isText ? asUtf8(readInput(context), remedy) : readInput(context);
-  if (delimiter !== undefined) return { pieces: splitInput(bytes, Buffer.from(delimiter)), nameOf: numbered('record') };
-  if (json !== true) return { pieces: warningOfSplitJson(context, textLines(bytes)), nameOf: numbered('line') };
+  const split = isText ? splitText : splitInput;
+  if (delimiter !== undefined) return { pieces: split(bytes, Buffer.from(delimiter)), nameOf: numbered('record') };
+  if (json !== true) return { pieces: checkedLines(context, bytes), nameOf: numbered('line') };
   const { pieces, isArray } = await splitJson(bytes);
   return { pieces, nameOf: isArray ? (number) => `records[${number - 1}]` : numbered('line') };
 }

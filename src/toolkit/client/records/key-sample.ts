@@ -47,12 +47,15 @@ export function sampleKeys(session: ClientSession, topic: string, depth: Depth):
   return lookup.client.retrying(() => sampleTopic(lookup, topic, depth));
 }
 
+/** The metadata must have been requested with the operations. A broker that does not report them sends a negative number. */
+export function mayRead({ topicAuthorizedOperations: operations }: TopicMetadata): boolean {
+  return operations < 0 || (operations & (1 << OPERATION_CODES.READ)) !== 0;
+}
+
 /** Rejects only if no leader can be read for now, in which case the write could not succeed either. */
 async function sampleTopic(session: ClientSession, name: string, depth: Depth): Promise<Sample> {
   const topic = (await session.client.metadata([name], { withOperations: true })).topics[0]!;
-  // A broker that does not report the operations sends a negative number.
-  const { topicAuthorizedOperations: operations } = topic;
-  if (operations >= 0 && (operations & (1 << OPERATION_CODES.READ)) === 0) return { records: [], isComplete: true };
+  if (!mayRead(topic)) return { records: [], isComplete: true };
 
   const samples: Sample[] = [];
   const led = partitionsOf(topic).filter(({ leader }) => leader !== null);

@@ -103,23 +103,27 @@ async function notCreated({ client }: ClientSession, name: string, cause: string
   return new TestkitError('OTTLA_NOT_FOUND', message, { kafkaError: 'UNKNOWN_TOPIC_OR_PARTITION' });
 }
 
-/** Creates a missing topic if the broker would create it for a write, but with another partition count or other settings. */
+/**
+ * Creates a missing topic if the broker would create it for a write, but with another partition count or other settings.
+ * Returns whether the topic is new, even if it is left to the write to create it.
+ */
 export async function createTarget(
   session: ClientSession,
   name: string,
   { partitions, configsOf }: { partitions: number | undefined; configsOf: () => Promise<Record<string, string>> },
-): Promise<void> {
+): Promise<boolean> {
   const { client } = session;
   const { topics, brokers } = await client.retrying(() => client.metadata([name]));
   const isMissing = topics.some(({ errorCode }) => errorName(errorCode) === 'UNKNOWN_TOPIC_OR_PARTITION');
-  if (!isMissing || isInternalTopic(name) || (await isAutoCreationOff(session, brokers[0]?.nodeId))) return;
+  if (!isMissing || isInternalTopic(name) || (await isAutoCreationOff(session, brokers[0]?.nodeId))) return false;
   const configs = await configsOf();
-  if (partitions === undefined && Object.keys(configs).length === 0) return;
+  if (partitions === undefined && Object.keys(configs).length === 0) return true;
   await createTopic(session, { name, configs, ...(partitions !== undefined && { partitions }) }).catch(
     (error: unknown) => {
       if (!(error instanceof TestkitError && error.kafkaError === 'TOPIC_ALREADY_EXISTS')) throw error;
     },
   );
+  return true;
 }
 
 async function existingTopics(session: ClientSession, names: readonly string[]) {

@@ -66,3 +66,22 @@ test('a pipe warns that it carries schema ids, and its recipe translates them', 
   expect((await cli('produce orders --json --value-schema orders', { input })).stderr).toBe('');
   expect((await target.records('orders', { decode: true }))[0]!.decodedValue).toEqual({ total: 12 });
 });
+
+test('a pipe does not warn of schema ids that it has read from the same broker', async () => {
+  for (const broker of [source, target]) {
+    await broker.createTopic('letters');
+    await broker.createTopic('retried');
+    await broker.produce('letters', [{ value: { total: 1 } }, { value: { total: 2 } }], { valueSchema: 'orders' });
+  }
+  const piped = async (broker, edit = (text) => text) => {
+    const input = await outputOf(
+      clientCli('--bootstrap', broker.bootstrapServers)('consume letters --until-end --json'),
+    );
+    return cli('produce retried --json', { input: edit(input) });
+  };
+  const warned = { exitCode: 0, stderr: expect.stringContaining('another registry') };
+  expect(await piped(target)).toMatchObject({ exitCode: 0, stderr: '' });
+  expect(await piped(source)).toMatchObject(warned);
+  for (const field of ['partition', 'offset'])
+    expect(await piped(target, (text) => text.replace(`"${field}":0`, `"${field}":99`))).toMatchObject(warned);
+});

@@ -36,6 +36,15 @@ describe.each([
       utf16(`\ufeff\r\n${JSON.stringify([{ value: { a: [1, 2] } }, { value: '"],\\' }], null, 2)}\r\n`),
       ['{"a":[1,2]}', '"],\\'],
     ],
+    ['concatenated files', [], '\ufeffa\r\n\ufeff\ufeffb\r\n\ufeff', ['a', 'b']],
+    ['concatenated UTF-16 files', [], utf16('\ufeffa\r\n\ufeffb\r\n'), ['a', 'b']],
+    ['concatenated files with a delimiter', ['--delimiter', ';'], '\ufeffa;\ufeffb;', ['a', 'b']],
+    ['lines that end in CR', [], '\ufeffa\r\rb\r\ufeffc\r', ['a', '', 'b', 'c']],
+    ['keyed lines that end in CR', ['--key-separator', ';'], 'a;1\rb;2', ['1', '2']],
+    ['doubled carriage returns', [], 'a\r\r\nb\r\r\n', ['a', 'b']],
+    ['a CR inside a line', [], 'a\rb\nc\rd', ['a\rb', 'c\rd']],
+    ['a CR in binary data', [], '\x08\r\x10a', ['\x08\r\x10a']],
+    ['a CR with a delimiter', ['--delimiter', ''], 'a\rb', ['a\rb']],
     ['an empty JSON array', ['--json'], '[ ]\n', []],
   ])('reads %s', async (_, flags, bytes, values) => {
     const result = await produce(flags, bytes);
@@ -47,6 +56,7 @@ describe.each([
     [[], '\n{\n  "a": 1\n}\n', 4, ['spans several lines']],
     [[], '[{"a":1},\n{"a":2}]\n', 2, ['spans several lines']],
     [[], '{"a":1}\n{\n', 2, []],
+    [[], 'a\rb\rc\n', 1, ["--delimiter '\\r'"]],
     [[], '[main] started,\n', 1, []],
     [['--json'], '{"value":1}\n{"value":2,"timestamp":5}\n{"value":3,"timestamp":6}', 3, ['line 2 is older']],
     [['--timestamp', '1h'], 'a', 1, []],
@@ -75,4 +85,12 @@ describe.each([
   ])('refuses bad input with the flags %j', async (flags, bytes, message) => {
     expect(await produce(flags, bytes)).toMatchObject({ exitCode: 2, stderr: expect.stringMatching(message) });
   });
+});
+
+test('no key keeps a byte order mark, and a mark inside a line is reported', async () => {
+  await broker.createTopic('marks');
+  const { stderr } = await cli('produce marks --key-separator ;', { input: '\ufeffa;1\r\n\ufeffb;2\ufeffc;3' });
+  expect(stderr).toContain('byte order mark');
+  const records = await broker.records('marks');
+  expect(records.map(({ key, value }) => `${key}=${value}`)).toEqual(['a=1', 'b=2\ufeffc;3']);
 });
