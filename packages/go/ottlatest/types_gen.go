@@ -175,6 +175,9 @@ type CopyOptions struct {
 	Partitioner string `json:"partitioner,omitempty"`
 	// KeepTimestamps says whether each record keeps its timestamp. By default, it gets the current time.
 	KeepTimestamps bool `json:"keepTimestamps,omitempty"`
+	// DropHeaders is the headers to leave out. A final * matches every name with that prefix, except the headers of schema
+	// ids.
+	DropHeaders []string `json:"dropHeaders,omitempty"`
 	// DryRun says whether to count the records without writing them.
 	DryRun bool `json:"dryRun,omitempty"`
 }

@@ -34,8 +34,13 @@ export function defineCopy(copy: Command, select: Select): void {
     .option('--keep-partitions', 'write to the partition of the same number (default: the key chooses)')
     .addOption(partitionerOption().conflicts('keepPartitions'))
     .option('--keep-timestamps', 'keep the timestamps (default: the current time)')
+    .option(
+      '--drop-header <name>',
+      "leave out this header, or with 'prefix*' those that begin so; repeatable",
+      (name: string, names: string[] = []) => [...names, name],
+    )
     .option('--dry-run', 'count the records, and write nothing')
-    .action((topic: string, to: string, flags: Omit<CopyOptions, 'to'>) => {
+    .action((topic: string, to: string, flags: Omit<CopyOptions, 'to'> & { dropHeader?: string[] }) => {
       const {
         filter,
         search,
@@ -47,10 +52,11 @@ export function defineCopy(copy: Command, select: Select): void {
         max,
         keepPartitions,
         keepTimestamps,
+        dropHeader: dropHeaders,
         dryRun,
       } = flags;
       const selection = given({ filter, search, partition, startOffset, endOffset, since, until, max });
-      const input = { topic, to, ...selection, ...given({ keepPartitions, keepTimestamps, dryRun }) };
+      const input = { topic, to, ...selection, ...given({ keepPartitions, keepTimestamps, dropHeaders, dryRun }) };
 
       select((context) => {
         const partitioner = keepPartitions === true ? undefined : (flags.partitioner ?? configuredPartitioner(context));
@@ -64,7 +70,7 @@ export function defineCopy(copy: Command, select: Select): void {
   addExamples(
     copy,
     [
-      ['ottla copy orders-dlq orders --since 1h', 'retry the dead letters of the last hour'],
+      ['ottla copy orders-dlq orders --since 1h --drop-header attempt', 'retry recent dead letters'],
       ["ottla copy orders large --filter 'value.total > 10' --dry-run", ''],
       ['ottla copy orders backup --keep-partitions --keep-timestamps', ''],
     ],

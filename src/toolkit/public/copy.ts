@@ -27,6 +27,8 @@ export interface CopyOptions {
   readonly partitioner?: Partitioner;
   /** By default, a copy gets the current time, so that retention does not delete it at once. */
   readonly keepTimestamps?: boolean;
+  /** The headers to leave out. A final `*` matches every name with that prefix, except the headers of schema ids. */
+  readonly dropHeaders?: readonly string[];
   /** Counts the records, and writes nothing. */
   readonly dryRun?: boolean;
 }
@@ -39,8 +41,8 @@ export interface CopyResult {
   /** The records on which the filter could not be evaluated. They are not copied. */
   readonly failures: FilterFailures;
   /**
-   * Present only if records were left out, because they were deleted or an open transaction hid them, or if the default
-   * partitioner looks wrong.
+   * Present only if records were left out, because they were deleted or an open transaction hid them, if the default
+   * partitioner looks wrong, or if old timestamps have made the retention of a new target unlimited.
    */
   readonly notes?: readonly string[];
 }

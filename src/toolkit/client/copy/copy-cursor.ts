@@ -32,6 +32,8 @@ export interface CopyProgress {
   readonly deletions: Deletion[];
   /** What the sample of the target showed, which holds for the whole copy. It is null if there was no evidence. */
   sampled?: Partitioner | null | undefined;
+  /** It is set if the copy has created the target, and says whether old timestamps have made its retention unlimited. */
+  newTarget?: 'created' | 'unlimited' | undefined;
   /** The partitioners that explain the source's keys so far. The list is empty if the caller has made a choice. */
   partitioners: readonly Partitioner[];
   /** The fields that had no schema id in some copied record. */
@@ -55,6 +57,7 @@ export function decodeCursor(cursor: string): CopyProgress {
     blocked: v.optional(v.array(v.tuple([count, count])), []),
     deletions: v.optional(v.array(v.object({ partition: count, offset: count, count })), []),
     plain: v.optional(v.object({ key: v.boolean(), value: v.boolean() }), { key: false, value: false }),
+    newTarget: v.optional(v.picklist(['created', 'unlimited'])),
     sampled: v.nullish(v.picklist(CLIENT_PARTITIONERS)),
     partitioners: v.optional(
       v.pipe(v.array(v.picklist(CLIENT_PARTITIONERS)), v.maxLength(CLIENT_PARTITIONERS.length)),

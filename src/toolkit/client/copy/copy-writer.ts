@@ -11,6 +11,7 @@ import type { EncodedRecord, RecordDraft } from '../records/encoded-record.ts';
 import { recordSize } from '../records/fetched-batches.ts';
 import { IdleProducers } from '../records/idle-producers.ts';
 import { KeyPlacer } from '../records/key-placer.ts';
+import { type OldRecordKeeper, oldRecordKeeper } from '../records/old-records.ts';
 import { partitionOf } from '../records/partitioner.ts';
 import { Producer } from '../records/producer.ts';
 import {
@@ -20,6 +21,7 @@ import {
   type TargetTopic,
   targetTopics,
 } from '../records/target-topics.ts';
+import { ID_HEADERS } from '../schemas/schema-ids.ts';
 import type { CopyProgress } from './copy-cursor.ts';
 import { longerRetention } from './copy-retention.ts';
 
@@ -30,6 +32,8 @@ interface Source {
   readonly lastPartition: number;
 }
 
+const SCHEMA_HEADERS: readonly string[] = Object.values(ID_HEADERS);
+
 export class CopyWriter {
   /** The target's partition count, once a write has found the topic. */
   partitionCount: number | undefined;
@@ -39,6 +43,7 @@ export class CopyWriter {
   readonly #idle = new IdleProducers();
   /** A producer's compression and partitioner are fixed, so there is one for each combination that occurs. */
   readonly #producers = new Map<string, Producer>();
+  readonly #keepOldRecords: OldRecordKeeper;
   #placer: KeyPlacer | undefined;
   #target: TargetTopic | undefined;
   /** Only a dry run has this. */
@@ -48,14 +53,15 @@ export class CopyWriter {
     this.#session = { idleProducers: () => this.#idle, ...session };
     this.#options = options;
     this.#source = source;
+    this.#keepOldRecords = oldRecordKeeper(session, options.to);
   }
 
-  async write(records: readonly RecordData[], progress: Pick<CopyProgress, 'sampled'>): Promise<void> {
+  async write(records: readonly RecordData[], progress: CopyProgress): Promise<void> {
     if (records.length === 0) return;
     const session = this.#session;
     const { to, partitioner: named, dryRun } = this.#options;
     if (dryRun === true) this.#preview ??= await previewTarget(session, to);
-    const { metadata, batchBytesMax } = this.#preview ?? (await this.#findTarget());
+    const { metadata, batchBytesMax } = this.#preview ?? (await this.#findTarget(progress));
     // A topic that a dry run has not created has no partitions.
     if (metadata.partitions.length > 0) {
       this.partitionCount = metadata.partitions.length;
@@ -73,6 +79,8 @@ export class CopyWriter {
     const nameOf = (index: number): string =>
       `offset ${records[index]!.offset} of partition ${records[index]!.partition}`;
     if (this.#preview === undefined) {
+      if (progress.newTarget === 'created' && (await this.#keepOldRecords(copies, nameOf)))
+        progress.newTarget = 'unlimited';
       const kind = `${compression} ${partitioner}`;
       const producer =
         this.#producers.get(kind) ??
@@ -85,24 +93,27 @@ export class CopyWriter {
     }
   }
 
-  async #findTarget(): Promise<TargetTopic> {
+  async #findTarget(progress: CopyProgress): Promise<TargetTopic> {
     const { to, keepPartitions } = this.#options;
     if (this.#target === undefined) {
-      await createTarget(this.#session, to, {
+      const isNew = await createTarget(this.#session, to, {
         partitions: keepPartitions === true ? this.#source.partitionCount : undefined,
         configsOf: () => longerRetention(this.#session, this.#source.topic),
       });
+      if (isNew) progress.newTarget = 'created';
     }
     this.#target ??= (await targetTopics(this.#session, [to]))[0]!;
     return this.#target;
   }
 
   #copiesOf(records: readonly RecordData[], count: number): EncodedRecord[] {
-    const { keepPartitions, keepTimestamps, partitioner } = this.#options;
+    const { keepPartitions, keepTimestamps, partitioner, dropHeaders = [] } = this.#options;
     // Records without a key stay together, which keeps their order.
     const keepsKeyless = partitioner !== 'random' && partitionOf(null, count, partitioner) === null;
     return records.map(({ key, value, rawHeaders, partition, timestamp, exactTimestamp }) => {
-      const copy: RecordDraft = { key, value, headers: rawHeaders };
+      const headers =
+        dropHeaders.length === 0 ? rawHeaders : rawHeaders.filter(([name]) => !isDropped(name, dropHeaders));
+      const copy: RecordDraft = { key, value, headers };
       if (keepPartitions === true || (key === null && keepsKeyless)) copy.partition = partition % count;
       if (keepTimestamps === true && timestamp >= 0) copy.timestamp = exactTimestamp ?? timestamp;
       return copy;
@@ -115,4 +126,13 @@ export class CopyWriter {
     const problem = `Topic ${quoted(to)} has ${counted(count, 'partition')}, but keeping the partitions needs ${this.#source.lastPartition + 1}.`;
     throw new TestkitError('OTTLA_INVALID_ARGUMENT', `${problem} Add partitions, or let the keys choose them.`);
   }
+}
+
+/** A record cannot be decoded without the header that names its schema, so only its full name drops that one. */
+function isDropped(name: string, patterns: readonly string[]): boolean {
+  return patterns.some(
+    (pattern) =>
+      pattern === name ||
+      (pattern.endsWith('*') && name.startsWith(pattern.slice(0, -1)) && !SCHEMA_HEADERS.includes(name)),
+  );
 }

@@ -7,6 +7,9 @@ import { filterField, flag, name, optional, searchField, topicField } from '../i
 import type { Implementations } from '../operation.ts';
 import { partitionerField } from '../schemas/operations.ts';
 
+/** Each name is compared with every header. */
+const DROP_HEADERS_MAX = 100;
+
 export const copyOperations = {
   copyRecords: {
     input: () =>
@@ -26,6 +29,10 @@ export const copyOperations = {
         keepTimestamps: optional(
           flag(),
           'Whether each record keeps its timestamp. By default, it gets the current time.',
+        ),
+        dropHeaders: optional(
+          v.pipe(v.array(v.string()), v.maxLength(DROP_HEADERS_MAX, `must list at most ${DROP_HEADERS_MAX} names`)),
+          'The headers to leave out. A final * matches every name with that prefix, except the headers of schema ids.',
         ),
         dryRun: optional(flag(), 'Whether to count the records without writing them.'),
         stepMs: optional(integer(0), 'Returns after about this long, with a cursor if records are left.'),

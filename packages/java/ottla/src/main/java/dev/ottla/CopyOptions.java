@@ -2,6 +2,7 @@ package dev.ottla;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 
 /** Which records to copy and where, such as {@code CopyOptions.to("orders").filter("value.total > 10")}. */
 public final class CopyOptions extends Fields {
@@ -89,6 +90,12 @@ public final class CopyOptions extends Fields {
   /** With this, each record keeps its timestamp. By default, it gets the current time. */
   public CopyOptions keepTimestamps() {
     set("keepTimestamps", true);
+    return this;
+  }
+
+  /** The headers to leave out. A final * matches every name with that prefix, except the headers of schema ids. */
+  public CopyOptions dropHeaders(String... dropHeaders) {
+    set("dropHeaders", List.of(dropHeaders));
     return this;
   }
 
