@@ -8,7 +8,7 @@ import { runInitScripts } from './init-scripts.ts';
 import { log } from './output.ts';
 import { isStockFile, logDirsOf, type Settings, settingsIn, settingsInEnvironment, userFiles } from './settings.ts';
 import { accessProblem, storedIdentity } from './stored-data.ts';
-import { chooseDirectory, holdsData, ownData, unusedVolumes } from './volumes.ts';
+import { chooseSafeDirectory, holdsData, ownData, unusedVolumes } from './volumes.ts';
 
 /** This is the default of Apache's image, so a new node can join nodes that it formatted. */
 const DEFAULT_CLUSTER_ID = '5L6g3nShT-eMCtK--X86sw';
@@ -34,7 +34,10 @@ export function adaptStart(given: StartCommand): StartCommand {
   const fileYields =
     typed.propertiesFile === undefined && (ownData() !== undefined || logDirsOf(inFile) === STOCK_LOG_DIRS);
   const named = logDirsOf(fileYields ? direct : settings);
-  if (named === undefined) command.dataDir = chooseDirectory();
+  const isCluster = (command.brokers ?? 1) > 1;
+  // A cluster refuses KAFKA_LOG_DIRS.
+  const setting = isCluster ? '--data-dir=' : undefined;
+  if (named === undefined) command.dataDir = chooseSafeDirectory(setting);
   const logDirs =
     named === undefined || named === command.dataDir ? directoriesOf(command.dataDir!) : elementsOf(named);
   const metadataLogDir = settings.get('metadata.log.dir')?.trim();
@@ -58,7 +61,7 @@ export function adaptStart(given: StartCommand): StartCommand {
   const problem = accessProblem(first);
   if (problem !== null) throw new Error(problem);
   if (!holdsData(first)) runInitScripts();
-  if ((command.brokers ?? 1) > 1) return command;
+  if (isCluster) return command;
   // A script may have edited a properties file.
   command.propertiesFile ??= chooseFile(typed);
   if (stored !== null) {

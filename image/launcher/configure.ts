@@ -5,7 +5,7 @@ import { givenInEnvironment } from '../../src/config/sources/environment.ts';
 import { ConfigFindings, type GivenSettings } from '../../src/config/sources/given-settings.ts';
 import { exitOnError } from './output.ts';
 import { CONFLUENT_FILE, logDirsOf, settingsIn, userFiles, withChecksum } from './settings.ts';
-import { chooseDirectory } from './volumes.ts';
+import { chooseSafeDirectory } from './volumes.ts';
 
 function escaped(text: string): string {
   return text.replace(/[^ -~]|\\/g, (character) => `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`);
@@ -21,7 +21,7 @@ exitOnError(() => {
   // A file must have Kafka's spelling. The broker warns about the variables when it starts.
   correctListenerSpelling(given, new ConfigFindings());
   const settings = new Map([...given].map(([name, { text }]) => [name, text]));
-  if (logDirsOf(settings) === undefined) settings.set('log.dirs', chooseDirectory());
+  if (logDirsOf(settings) === undefined) settings.set('log.dirs', chooseSafeDirectory());
   const lines = [...settings].map(([name, value]) => `${escaped(name)}=${escaped(value)}\n`);
   writeFileSync(CONFLUENT_FILE, withChecksum(lines.join('')), { mode: 0o600 });
 });

@@ -11,6 +11,7 @@ const KAFKA_DIRECTORIES = [
   '/tmp/kafka-logs',
   '/kafka/kafka-logs',
 ];
+const USUAL_DIRECTORIES = [OWN_DIRECTORY, ...KAFKA_DIRECTORIES];
 const NOT_FOR_DATA =
   /^\/(var\/tmp)?$|^\/(proc|sys|dev|run|etc|usr)(?!.*\/data$)(\/|$)|\/(config|secrets|certs|docker-entrypoint-initdb\.d)(\/|$)/;
 
@@ -69,17 +70,32 @@ export function ownData(): string | undefined {
 export function chooseDirectory(): string {
   const own = ownData();
   if (own !== undefined) return own;
-  const usual = [OWN_DIRECTORY, ...KAFKA_DIRECTORIES];
-  const found = [...new Set(usual.flatMap(dataNear))];
+  const found = [...new Set(USUAL_DIRECTORIES.flatMap(dataNear))];
   if (found.length > 1) {
     throw new Error(`${found.join(' and ')} each hold a broker's data. Set KAFKA_LOG_DIRS to the ones to open.`);
   }
-  return found[0] ?? usual.find(isOnUserVolume) ?? KAFKA_DIRECTORIES.find(volumeOf) ?? OWN_DIRECTORY;
+  return found[0] ?? USUAL_DIRECTORIES.find(isOnUserVolume) ?? KAFKA_DIRECTORIES.find(volumeOf) ?? OWN_DIRECTORY;
+}
+
+/**
+ * Like `chooseDirectory`, but throws if a user who has mounted a volume for the data would lose new records on an
+ * anonymous one, which Compose keeps when a service is changed. `setting` is the text that precedes a directory's name.
+ */
+export function chooseSafeDirectory(setting = 'KAFKA_LOG_DIRS='): string {
+  const chosen = chooseDirectory();
+  const mounted = USUAL_DIRECTORIES.filter(isOnUserVolume);
+  if (mounted.length === 0 || volumeOf(chosen)?.isAnonymous !== true) return chosen;
+  const intended = mounted.flatMap(dataNear)[0] ?? mounted[0]!;
+  throw new Error(
+    `${chosen} holds data on an anonymous volume, which Compose does not reuse after "down", so your volume at ` +
+      `${volumeOf(intended)!.path} would get no data. Nothing was changed. To use your volume, without the data of the ` +
+      `anonymous one, set ${setting}${intended}. To keep using the anonymous volume, set ${setting}${chosen}.`,
+  );
 }
 
 /** Returns the volumes that look as if they were meant for the data, but hold none of `directories`. */
 export function unusedVolumes(directories: readonly string[]): string[] {
-  const usual = [OWN_DIRECTORY, ...KAFKA_DIRECTORIES].map(volumeOf);
+  const usual = USUAL_DIRECTORIES.map(volumeOf);
   const isAtRisk = !directories.every(isOnUserVolume);
   return volumes
     .filter((volume) => !directories.some((directory) => volumeOf(directory) === volume))

@@ -255,6 +255,18 @@ describe.skipIf(toolchain.kind === 'missing')(suiteTitle('the image', toolchain)
     expect(await exec('ottla', 'topics', 'list')).toContain('orders');
   });
 
+  test('refuses the data on an anonymous volume once a usual one is mounted, and both ways on work', async () => {
+    const first = await start([], ['--topic', 'orders:1']);
+    await engine.docker(['stop', first.name]);
+    const flags = [`--volumes-from=${first.name}`, await mount(DATA)];
+    const { name, log } = await start(flags, [], 'ottla: ');
+    expect(Number(await engine.docker(['wait', name]))).toBe(1);
+    for (const directory of [DATA, '/var/lib/ottla/data']) {
+      expect(log).toContain(`KAFKA_LOG_DIRS=${directory}.`);
+      expect((await start([...flags, `--env=KAFKA_LOG_DIRS=${directory}`])).data).toBe(directory);
+    }
+  });
+
   test.each([
     [DATA, ['--env=KAFKA_LOG_DIRS=/tmp/logs'], []],
     [DATA, [], ['--ephemeral']],
