@@ -23,6 +23,7 @@ import type { BrokerWatch } from '../peers/broker-watch.ts';
 import { CONTROLLER_CHANNEL, ControllerChannel } from '../peers/controller-channel.ts';
 import { reportDamage } from '../peers/damage-report.ts';
 import { DirectoryReports } from '../peers/directory-reports.ts';
+import { CREATED_LOGS_FILE } from '../quorum/directory-contents.ts';
 import type { MetadataQuorum } from '../quorum/metadata-quorum.ts';
 import { damagedReplicas } from '../replication/damaged-replicas.ts';
 import { refuseRemoteRecords } from '../replication/tiered-takeover.ts';
@@ -31,6 +32,7 @@ import type { NodeClients } from '../wire/node-client.ts';
 import { writeBoundaries } from './boundaries-file.ts';
 import { BrokerParts } from './broker.ts';
 import { quorumReplica } from './controller-apis.ts';
+import { CreatedLogs } from './created-logs.ts';
 import { listenerImage } from './node-addresses.ts';
 import type { NodeContext } from './node-context.ts';
 import type { NodeOptions } from './node-options.ts';
@@ -70,12 +72,16 @@ export class BrokerRole {
   readonly #node: NodeContext;
   readonly #options: BrokerRoleOptions;
   readonly #quorum: MetadataQuorum;
+  readonly #createdLogs: CreatedLogs;
   #lifecycle: BrokerLifecycle | null = null;
 
   constructor(node: NodeContext, options: BrokerRoleOptions) {
     this.#node = node;
     this.#options = options;
     this.#quorum = options.metadataQuorum;
+    const { storage, logDirectories } = options;
+    const path = `${storage.resolve(node.config.metadataLogDir)}/${CREATED_LOGS_FILE}`;
+    this.#createdLogs = new CreatedLogs(storage.fileSystem, path, logDirectories);
   }
 
   /** The broker's lifecycle, or null until the broker's registration appears in its metadata image. */
@@ -127,10 +133,12 @@ export class BrokerRole {
 
     // Catch up with the metadata that changed while the logs were loading. Later changes arrive one by one.
     this.#prepare(broker);
+    started.push({ name: 'created logs', stop: () => this.#createdLogs.close() });
     started.push({ name: 'broker', stop: () => broker.stop() });
     const opened = broker.start();
     this.#publishImages(broker, reports, opened);
     await opened;
+    this.#createdLogs.update(quorum.image, []);
 
     addresses.bound(await server.bind());
     await lifecycle.ready(logDirectories.cordonedIds);
@@ -173,6 +181,7 @@ export class BrokerRole {
       broker: { brokerId: config.nodeId, brokerEpoch },
       channel,
       image: () => this.#quorum.image,
+      isUncreated: this.#createdLogs.readUncreated(),
       timer: platform.timer,
       logger: logger.child('replication'),
     });
@@ -188,6 +197,7 @@ export class BrokerRole {
     this.#quorum.onImage(async (changes, image) => {
       await opened;
       await broker.publish(changes, image);
+      this.#createdLogs.update(image, changes.changedPartitions);
       const { clientQuotasChanged, changedConfigs, featuresChanged, changedBrokers } = changes;
       if (clientQuotasChanged || changedConfigs.length > 0) sockets.update(image);
       const registered = image.brokers.get(config.nodeId);

@@ -6,6 +6,7 @@
 import type { Timer } from '../base/clock.ts';
 import type { Logger } from '../base/logger.ts';
 import { sleep } from '../base/sleep.ts';
+import type { Uuid } from '../base/uuid.ts';
 import type { BrokerOfEpoch } from '../controller/commands.ts';
 import { LOST_DIRECTORY } from '../metadata/directory-id.ts';
 import type { MetadataImage } from '../metadata/metadata-image.ts';
@@ -17,6 +18,8 @@ export interface DamageReportOptions {
   readonly broker: BrokerOfEpoch;
   readonly channel: Pick<ControllerChannel, 'assignReplicasToDirs' | 'isClosed'>;
   readonly image: () => MetadataImage;
+  /** Whether the broker stopped before it had created this log. */
+  readonly isUncreated: (topicId: Uuid, partition: number) => boolean;
   readonly timer: Timer;
   readonly logger: Logger;
 }
@@ -26,13 +29,16 @@ const LISTED_LOGS_MAX = 20;
 
 /** Resolves when the broker's metadata image has the report. The broker must stay fenced until then. */
 export async function reportDamage(damaged: readonly DamagedReplica[], options: DamageReportOptions): Promise<void> {
-  const { broker, channel, image, timer, logger } = options;
+  const { broker, channel, image, isUncreated, timer, logger } = options;
   const stateOf = ({ topicId, partition }: DamagedReplica) =>
     image().topicsById.get(topicId)?.partitions.get(partition);
   const sole = damaged.filter((replica) => stateOf(replica)?.replicas.length === 1);
   const shared = damaged.filter((replica) => (stateOf(replica)?.replicas.length ?? 0) > 1);
-  warn(logger, sole, 'they have no other replica, so they are served as they are');
-  warn(logger, shared, 'they will be restored from the other replicas, if those have the records');
+  // A log that was never created is still reported, because a directory that was restored from a backup looks the same.
+  const hadLog = ({ isOnlyMissing, topicId, partition }: DamagedReplica) =>
+    !isOnlyMissing || !isUncreated(topicId, partition);
+  warn(logger, sole.filter(hadLog), 'they have no other replica, so they are served as they are');
+  warn(logger, shared.filter(hadLog), 'they will be restored from the other replicas, if those have the records');
 
   // Before metadata.version 3.7-IV2, the metadata has no directories.
   if (!image().brokers.get(broker.brokerId)?.logDirs.length) return;

@@ -46,6 +46,9 @@ export const KEYTAB_FILE = /^ottla-([\w.+-]+)(?:~\d+)?\.keytab$/;
 /** The file in which a broker remembers which records were loaded or emptied. */
 export const BOUNDARIES_FILE = 'ottla-boundaries.json';
 
+/** The file that lists the logs which a broker has created. */
+export const CREATED_LOGS_FILE = 'ottla-logs.txt';
+
 /** The secret from which `--oidc` derives its signing key. */
 export const OIDC_SECRET_FILE = 'ottla-oidc.key';
 
@@ -64,6 +67,7 @@ export const BROKER_FILES: ReadonlySet<string> = new Set([
   CLUSTER_FILE,
   PEERS_FILE,
   BOUNDARIES_FILE,
+  CREATED_LOGS_FILE,
   COPY_MARKER_FILE,
   BOOTSTRAP_CHECKPOINT,
   CLEAN_SHUTDOWN_MARKER,

@@ -8,6 +8,8 @@ export interface DamagedReplica {
   readonly topic: string;
   readonly topicId: Uuid;
   readonly partition: number;
+  /** Whether the only sign of damage is that the log is absent. */
+  readonly isOnlyMissing: boolean;
 }
 
 /**
@@ -35,8 +37,8 @@ export function damagedReplicas(
       const isMissing = log === undefined && wasInSync;
       const isShort = (log?.logEndOffset ?? 0) < logs.checkpointedEndOffset(topic, partition);
       const hasHole = log !== undefined && log.holeOffset !== null;
-      if (isMissing || isShort || hasHole || !isOnlineDirectory(directoryId, liveIds))
-        damaged.push({ topic, topicId, partition });
+      const isLost = isShort || hasHole || !isOnlineDirectory(directoryId, liveIds);
+      if (isMissing || isLost) damaged.push({ topic, topicId, partition, isOnlyMissing: !isLost });
     }
   }
   return damaged;

@@ -21,6 +21,7 @@ const METADATA = '__cluster_metadata-0';
 /** The segments hold `ab`, `cd` and `ef`, and the first record is deleted. */
 const ALL = 'bcdef';
 const SHORTER = 'logs are missing or shorter';
+const CHECKPOINTS = 'recovery-point-offset-checkpoint replication-offset-checkpoint';
 const REFUSED: Outcome = { isRefused: true };
 const STARTS_OVER: Outcome = { isRefused: true, values: '' };
 
@@ -57,6 +58,10 @@ const SINGLE: Row[] = [
     ...text(`${log}/leader-epoch-checkpoint`),
   ]),
   ...lost('t-0', { values: '', warning: SHORTER }),
+  ...text('ottla-logs.txt'),
+  // Without checkpoints, the directory is that of a crash just after the first record.
+  [`t-0 ${CHECKPOINTS}`, 'deleted', { values: '', warning: SHORTER }],
+  ...lost(`t-0 ottla-logs.txt ${CHECKPOINTS}`, { values: '', warning: SHORTER }),
   ...lost(`t-0/${file(0, '.log')}`, { values: 'cdef', warning: file(0, '.log') }),
   ...lost(`t-0/${file(2, '.log')}`, { values: 'bef', warning: file(2, '.log') }),
   ...lost(`t-0/${file(4, '.log')}`, { values: 'bcd', warning: SHORTER }),
