@@ -14,6 +14,7 @@ import {
 } from '../../metadata/acl-binding.ts';
 import { OPERATION_CODES } from './acl-types.ts';
 import { HostRangeIndex } from './host-range-index.ts';
+import { aclHost } from './java-host.ts';
 
 /** A principal and the host from which it connects. The host has the form that `javaHost` returns. */
 export interface Subject {
@@ -59,7 +60,7 @@ export class AclIndex {
   /** Whether an equal ACL exists. */
   has(acl: AclBinding): boolean {
     const index = this.#types.get(acl.resourceType);
-    const acls = index && patternsOf(index, acl).get(acl.resourceName)?.get(subjectKey(acl));
+    const acls = index && patternsOf(index, acl).get(acl.resourceName)?.get(subjectKeyOf(acl));
     return (
       acls?.some((each) => each.operation === acl.operation && each.permissionType === acl.permissionType) ?? false
     );
@@ -115,7 +116,7 @@ export class AclIndex {
     const index = entryOf(this.#types, acl.resourceType, newTypeIndex);
     const patterns = patternsOf(index, acl);
     if (isPrefixed(acl) && !patterns.has(acl.resourceName)) countPrefix(index, acl.resourceName, 1);
-    const key = subjectKey(acl);
+    const key = subjectKeyOf(acl);
     const ofPattern = entryOf(patterns, acl.resourceName, (): PatternAcls => new Map());
     ofPattern.set(key, [...(ofPattern.get(key) ?? []), acl]);
     entryOf(index.bySubject, key, () => new Set<AclBinding>()).add(acl);
@@ -124,7 +125,7 @@ export class AclIndex {
   #remove(acl: AclBinding): void {
     this.#hostRanges.count(acl.host, -1);
     const index = this.#types.get(acl.resourceType)!;
-    const key = subjectKey(acl);
+    const key = subjectKeyOf(acl);
     const ofSubject = index.bySubject.get(key)!;
     ofSubject.delete(acl);
     if (ofSubject.size === 0) index.bySubject.delete(key);
@@ -191,6 +192,10 @@ function isPrefixed({ patternType }: AclBinding): boolean {
 
 function patternsOf<T>({ literal, prefixed }: { readonly literal: T; readonly prefixed: T }, acl: AclBinding): T {
   return isPrefixed(acl) ? prefixed : literal;
+}
+
+function subjectKeyOf({ principal, host }: AclBinding): string {
+  return subjectKey({ principal, host: aclHost(host) });
 }
 
 function subjectKey({ principal, host }: Subject): string {

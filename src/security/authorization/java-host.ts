@@ -11,3 +11,9 @@ export function javaHost(address: string): string {
   const text = groups.map((group) => group.toString(16)).join(':');
   return text.startsWith('0:0:0:0:0:ffff:') ? bytesOfGroups(groups.slice(-2)).join('.') : text;
 }
+
+/** Returns the host of an ACL in the form of `javaHost`, so that every spelling of an address matches its clients. */
+export function aclHost(host: string): string {
+  if (/^\d+(\.\d+){3}$/.test(host)) return host.split('.').map(Number).join('.');
+  return host.includes('/') ? host : javaHost(host);
+}

@@ -145,6 +145,19 @@ describe('the authorizer', () => {
     expect(allowedBy([...exact, acl({ host, permissionType: DENY })])).toEqual(outside);
   });
 
+  test.each([
+    ['::1', '::1'],
+    ['2001:DB8:0::0a', '2001:db8::a'],
+    ['fe80::1%eth0', 'fe80::1'],
+    ['::ffff:10.0.0.1', '10.0.0.1'],
+    ['010.000.0.01', '::ffff:10.0.0.1'],
+  ])('matches the host %s by its address', (host, address) => {
+    const { as } = newAuthorizer([acl({}), acl({ host, permissionType: DENY })]);
+    expect(as('User:alice', address).allows('READ', 'TOPIC', 'orders')).toBe(false);
+    expect(as('User:alice', address).allowsOnAny('READ', 'TOPIC')).toBe(false);
+    expect(as('User:alice', '10.0.0.2').allows('READ', 'TOPIC', 'orders')).toBe(true);
+  });
+
   test('lets a super user past a Deny ACL, and before the ACLs are loaded', () => {
     let isLoaded = false;
     const acls = [acl({ principal: 'User:root', permissionType: DENY })];
