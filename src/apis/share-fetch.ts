@@ -95,6 +95,7 @@ export function shareFetchHandler(
 
 function checkRequest(request: ShareFetchRequest, acknowledges: boolean): void {
   const { maxBytes, minBytes, maxRecords, maxWaitMs, shareAcquireMode } = request;
+  if (maxRecords < 0) throw new KafkaError('INVALID_REQUEST', `MaxRecords is ${maxRecords}, but cannot be negative.`);
   if (request.isRenewAck && (maxBytes !== 0 || minBytes !== 0 || maxRecords !== 0 || maxWaitMs !== 0)) {
     throw new KafkaError(
       'INVALID_REQUEST',

@@ -1,5 +1,6 @@
 /** Resolves a group's effective configs: its own values override the broker's defaults, within the broker's bounds. */
 
+import { topicNameProblem } from '../base/topic-name.ts';
 import type { BrokerSettings } from './broker-settings.ts';
 import { ConfigError, findKey } from './config-key.ts';
 import { defaultValue, elementsOf, type ParsedValue, parseConfig } from './config-value.ts';
@@ -114,6 +115,14 @@ const bounds: readonly Bounds[] = [
   { name: 'streams.task.offset.interval.ms', lowest: 'group.streams.min.task.offset.interval.ms' },
 ];
 
+function deadLetterTopicProblem(name: GroupConfigName, topic: string): string | null {
+  if (topic.startsWith('__')) {
+    return `${name} cannot start with '__', which is reserved for internal topics. Choose another name.`;
+  }
+  const problem = topic === '' ? null : topicNameProblem(topic);
+  return problem === null ? null : `${name} is invalid. ${problem}`;
+}
+
 /** Checks the rules for one value that its row in the table cannot express. */
 function valueProblem(
   broker: BrokerSettings,
@@ -123,9 +132,7 @@ function valueProblem(
 ): string | null {
   switch (name) {
     case 'errors.deadletterqueue.topic.name':
-      return String(value).startsWith('__')
-        ? `${name} cannot start with '__', which is reserved for internal topics. Choose another name.`
-        : null;
+      return deadLetterTopicProblem(name, String(value));
     case 'streams.assignor.name':
       return value === STREAMS_ASSIGNOR
         ? null

@@ -1,6 +1,6 @@
 /**
  * Builds a batch of dead letters. As in Apache Kafka, a letter has the headers below and the time at which it was
- * written. It may have the key and value of the original record, but never that record's headers.
+ * written. It may also have the key, the value and the headers of the original record (KAFKA-21197).
  */
 import type { Offset } from '../../base/flavor.ts';
 import { RECORD_BATCH_OVERHEAD } from '../../wire/records/record-batch.ts';
@@ -14,11 +14,11 @@ const CAUSE_TEXTS: Readonly<Record<DeadLetterCause, string>> = {
   'delivery-limit': 'Offset delivery count exceeded the threshold.',
 };
 /** Upper bounds on the lengths, attributes and deltas in a record, and on the two lengths in a header. */
-const RECORD_OVERHEAD_BYTES_MAX = 30;
-const HEADER_OVERHEAD_BYTES_MAX = 4;
+const RECORD_OVERHEAD_BYTES_MAX = 36;
+const HEADER_OVERHEAD_BYTES_MAX = 10;
 /** A batch of several letters stays below this size, however large a batch the topic accepts. */
 const BATCH_BYTES_MAX = 256 * 1024;
-const NO_PAYLOAD: Payload = { key: null, value: null };
+const NO_PAYLOAD: Payload = { key: null, value: null, headers: [] };
 
 export class LetterBatch {
   readonly #sizeMax: number;
@@ -40,7 +40,10 @@ export class LetterBatch {
    */
   add(range: DeadLetterRange, offset: Offset, payload: Payload | null): 'added' | 'added-without-payload' | 'full' {
     const headers = headersOf(range, offset);
-    const letter = { ...(payload ?? NO_PAYLOAD), headers };
+    const original = payload ?? NO_PAYLOAD;
+    // A record that is retried from a dead-letter topic has the headers of its earlier letter.
+    const copied = original.headers.filter(({ key }) => !headers.some((header) => header.key === key));
+    const letter = { ...original, headers: [...copied, ...headers] };
     const size = this.#size + sizeOf(letter);
     if (this.count > 0 && size > Math.min(this.#sizeMax, BATCH_BYTES_MAX)) return 'full';
     // The size is an upper bound, so the exact size decides about a payload that is near the limit.
@@ -73,7 +76,9 @@ function headersOf({ topic, partition, groupId, deliveryCount, cause }: DeadLett
 
 function sizeOf({ key, value, headers = [] }: RecordInput): number {
   let size = RECORD_OVERHEAD_BYTES_MAX + (key?.length ?? 0) + (value?.length ?? 0);
-  for (const header of headers) size += HEADER_OVERHEAD_BYTES_MAX + header.key.length + (header.value?.length ?? 0);
+  for (const header of headers) {
+    size += HEADER_OVERHEAD_BYTES_MAX + Buffer.byteLength(header.key) + (header.value?.length ?? 0);
+  }
   return size;
 }
 

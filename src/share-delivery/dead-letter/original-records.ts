@@ -1,16 +1,17 @@
-/** Reads the keys and values that dead letters copy from a partition's log. */
+/** Reads the keys, values and headers that dead letters copy from a partition's log. */
 import type { Offset } from '../../base/flavor.ts';
 import { runTimeSliced, type SliceBudget, type Steps } from '../../base/steps.ts';
 import type { PartitionLookup } from '../../replication/partition-lookup.ts';
 import { runLargeBatch } from '../../wire/records/large-batch-queue.ts';
 import { attributes, isControl, lastOffset } from '../../wire/records/record-batch.ts';
 import { loadedSize, RecordStream, recordsOf } from '../../wire/records/record-stream.ts';
-import { batchSizeAt } from '../../wire/records/records.ts';
+import { batchSizeAt, type RecordHeader } from '../../wire/records/records.ts';
 import type { DeadLetterRange } from '../dead-letters.ts';
 
 export interface Payload {
   readonly key: Buffer | null;
   readonly value: Buffer | null;
+  readonly headers: readonly RecordHeader[];
 }
 
 interface DecodedBatch {
@@ -40,8 +41,10 @@ export class OriginalRecords {
       this.#batch = await this.#read(range, offset);
     }
     const payload = this.#batch?.payloads.get(offset);
+    if (payload === undefined) return null;
     // The bytes are copied, so that a letter does not keep a whole decompressed batch in memory.
-    return payload === undefined ? null : { key: copyOf(payload.key), value: copyOf(payload.value) };
+    const headers = payload.headers.map(({ key, value }) => ({ key, value: copyOf(value) }));
+    return { key: copyOf(payload.key), value: copyOf(payload.value), headers };
   }
 
   async #read({ topic, topicId, partition }: DeadLetterRange, offset: Offset): Promise<DecodedBatch | null> {
@@ -71,7 +74,7 @@ function* decodeInto(decoded: DecodedBatch, batch: Buffer, records: RecordStream
       yield;
       continue;
     }
-    decoded.payloads.set(record.offset, { key: record.key, value: record.value });
+    decoded.payloads.set(record.offset, { key: record.key, value: record.value, headers: record.headers });
     decoded.lastOffset = record.offset;
     bytes += loadedSize(record);
     if (bytes >= DECODED_BYTES_MAX) return;

@@ -43,6 +43,8 @@ const batches = [
   }),
 ];
 
+const contextOf = (letter: Letter) => letter.headers.filter((header) => header.startsWith('__dlq')).join();
+
 async function lettersOf(broker: RunningBroker, groupId: string, partition: number): Promise<Letter[]> {
   const member = await ShareClient.open(broker.bootstrap, { groupId, memberId: `of-${groupId}`, topic: 'source' });
   onTestFinished(() => member.close());
@@ -59,7 +61,7 @@ async function lettersOf(broker: RunningBroker, groupId: string, partition: numb
   await member.acknowledge([[5, 5, 'release']], SOURCE_PARTITION);
   const letters = await lettersIn(member.plain, `dlq.${groupId}`, 5, partition);
   // Apache Kafka writes the letters of separate ranges in no particular order.
-  return letters.sort((a, b) => a.headers.join().localeCompare(b.headers.join()));
+  return letters.sort((a, b) => contextOf(a).localeCompare(contextOf(b)));
 }
 
 async function observe(starting: Promise<RunningBroker>) {
@@ -86,6 +88,8 @@ describe.skipIf(toolchain.kind === 'missing')(suiteTitle('dead-letter queues', t
       observe(startApacheKafka(toolsOf(toolchain), { properties })),
     ]);
     expect(apache.copies.map(({ key }) => key)).toEqual(['ключ', null, 'tombstone', null, 'released twice']);
+    // Apache Kafka 4.4.0 drops the original headers (KAFKA-21197).
+    expect(ottla.copies[0]!.headers.shift()).toBe('trace=of the original');
     expect(ottla).toEqual(apache);
   });
 });

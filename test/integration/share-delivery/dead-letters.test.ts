@@ -73,6 +73,23 @@ test('a rejected record is copied with its context, and is then archived', async
   await untilArchived(member, 'copied', 3);
 });
 
+test("a letter has the record's headers, except those of an earlier letter", async () => {
+  await shared.createTopic('dlq.headers', { configs: DEAD_LETTER_TOPIC });
+  const member = await holding('headers', ['a'], queueConfigs('dlq.headers'));
+  const names = ['trace', '__dlq.errors.offset', 'trace'];
+  const headers = names.map((key, index) => ({ key, value: Buffer.from(`v${index}`) }));
+  const records = [{ key: null, value: Buffer.from('b'), headers }];
+  await append(member.plain, 'headers', 0, buildBatch({ records, nowMs: Date.now() }));
+  await acquire(member);
+  await member.acknowledge([[0, 1, 'accept', 'reject']]);
+  const [letter] = await lettersIn(member.plain, 'dlq.headers', 1);
+  expect(letter.headers.filter((header) => /^trace|offset=/.test(header))).toEqual([
+    'trace=v0',
+    'trace=v2',
+    '__dlq.errors.offset=1',
+  ]);
+});
+
 test('dead letters are split by the size limit, and one that cannot fit loses only its payload', async () => {
   await shared.createTopic('dlq.sizes', { configs: { ...DEAD_LETTER_TOPIC, 'max.message.bytes': 1000 } });
   // The headers take 175 bytes, the rest of the record 9, and the batch's header 61.
@@ -130,9 +147,10 @@ test('a misconfigured queue is reported before a dead letter is lost, and each l
   expect((await lossesOf('warned')).map(({ details }) => details['firstOffset'])).toEqual([0, 1]);
 });
 
-test('an illegal name for the queue is reported with the setting to change', async () => {
-  await holding('illegal', ['a'], queueConfigs('dlq.a/b'));
-  expect((await failureOf('illegal'))?.message).toMatch(/illegal character.* Change the group's errors/);
+test('an illegal name for the queue is refused', async () => {
+  await expect(holding('illegal', ['a'], queueConfigs('dlq.a/b'))).rejects.toThrow(
+    /name is invalid.*illegal character/,
+  );
 });
 
 test('at share.version 1 nothing is written, and an event says how to raise the level', async () => {

@@ -9,7 +9,8 @@ const map = (configs: Record<string, string>) => new Map(Object.entries(configs)
 const none = map({});
 
 test.each([
-  ['errors.deadletterqueue.topic.name', 'any name', '__dlq', "cannot start with '__'"],
+  ['errors.deadletterqueue.topic.name', 'any.name', '__dlq', "cannot start with '__'"],
+  ['errors.deadletterqueue.topic.name', '', 'dlq a', 'illegal character'],
   ['share.delivery.count.limit', '10', '11', 'Use a value from 2 to 10.'],
   ['share.record.lock.duration.ms', '15000', '14999', "below the broker's group.share.min.record.lock.duration.ms"],
   ['streams.assignor.name', 'sticky', 'range', 'Use one of: sticky.'],
