@@ -4,9 +4,9 @@
  * Version 1 adds the acceptable recovery lag, the status MISSING_CLIENT_TAGS and the request for a topology
  * description. The group's missing internal topics are created in the background, with the permissions of the client.
  * Errors: The request can fail with INVALID_REQUEST, UNSUPPORTED_VERSION (if the streams protocol is disabled),
- * STREAMS_INVALID_TOPOLOGY, GROUP_ID_NOT_FOUND, GROUP_MAX_SIZE_REACHED, UNKNOWN_MEMBER_ID, FENCED_MEMBER_EPOCH,
- * FENCED_INSTANCE_ID, UNRELEASED_INSTANCE_ID, COORDINATOR_LOAD_IN_PROGRESS, COORDINATOR_NOT_AVAILABLE or
- * NOT_COORDINATOR.
+ * STREAMS_INVALID_TOPOLOGY, STREAMS_INVALID_TOPOLOGY_EPOCH, GROUP_ID_NOT_FOUND, GROUP_MAX_SIZE_REACHED,
+ * UNKNOWN_MEMBER_ID, FENCED_MEMBER_EPOCH, FENCED_INSTANCE_ID, UNRELEASED_INSTANCE_ID, COORDINATOR_LOAD_IN_PROGRESS,
+ * COORDINATOR_NOT_AVAILABLE or NOT_COORDINATOR.
  */
 import type { StreamsDescriptions } from '../coordinator/group/streams/description/streams-descriptions.ts';
 import type { StreamsHeartbeatService } from '../coordinator/group/streams/streams-heartbeat-service.ts';

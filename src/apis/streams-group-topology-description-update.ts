@@ -3,8 +3,8 @@
  *
  * A member uploads the description of its topology after a heartbeat's response has asked for it.
  * Errors: The request can fail with UNSUPPORTED_VERSION (if the streams protocol is disabled or the broker keeps no
- * descriptions), INVALID_REQUEST, GROUP_ID_NOT_FOUND, UNKNOWN_MEMBER_ID, COORDINATOR_LOAD_IN_PROGRESS,
- * COORDINATOR_NOT_AVAILABLE or NOT_COORDINATOR.
+ * descriptions), INVALID_REQUEST, STREAMS_INVALID_TOPOLOGY_EPOCH, GROUP_ID_NOT_FOUND, UNKNOWN_MEMBER_ID,
+ * COORDINATOR_LOAD_IN_PROGRESS, COORDINATOR_NOT_AVAILABLE or NOT_COORDINATOR.
  */
 
 import type { StreamsDescriptions } from '../coordinator/group/streams/description/streams-descriptions.ts';

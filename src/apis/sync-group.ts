@@ -4,8 +4,7 @@
  * Version 3 adds static members (KIP-345), and version 4 is flexible. Version 5 adds the protocol type and name, which
  * are both mandatory (KIP-559).
  * Errors: The request can fail with INVALID_GROUP_ID, UNKNOWN_MEMBER_ID, FENCED_INSTANCE_ID, ILLEGAL_GENERATION,
- * REBALANCE_IN_PROGRESS, INCONSISTENT_GROUP_PROTOCOL, COORDINATOR_LOAD_IN_PROGRESS, COORDINATOR_NOT_AVAILABLE or
- * NOT_COORDINATOR.
+ * REBALANCE_IN_PROGRESS, INCONSISTENT_GROUP_PROTOCOL, COORDINATOR_NOT_AVAILABLE or NOT_COORDINATOR.
  */
 
 import type { GroupCoordinator } from '../coordinator/group/group-coordinator.ts';

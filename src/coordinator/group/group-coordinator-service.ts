@@ -262,7 +262,10 @@ export class GroupCoordinatorService implements GroupCoordinator, GroupCoordinat
       this.#syncs.set(requestId, resolve);
       void this.#submit({ kind: 'syncGroup', requestId, input }).then((outcome) => {
         if (outcome.kind === 'done') return;
-        this.#reply({ kind: 'syncGroup', requestId, result: syncGroupFailure(toGroupError(outcome.error)) });
+        const error = toGroupError(outcome.error);
+        // The Java consumer throws if SyncGroup returns COORDINATOR_LOAD_IN_PROGRESS (KAFKA-21468).
+        const result = syncGroupFailure(error === 'COORDINATOR_LOAD_IN_PROGRESS' ? 'REBALANCE_IN_PROGRESS' : error);
+        this.#reply({ kind: 'syncGroup', requestId, result });
       });
     });
   }

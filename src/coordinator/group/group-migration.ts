@@ -4,9 +4,9 @@
  *     classic ──a member of the new protocol joins──▶ KIP-848, with classic members in it (consumer-classic-members.ts)
  *     classic ◀──the last member of the new protocol leaves, or a classic static member replaces it── KIP-848
  *
- * Members keep their partitions. In an upgrade, the generation becomes the group epoch, and every member starts out
- * reconciled to the leader's last assignment. A downgrade starts a rebalance, unless a static member was replaced and
- * the target assignment is current.
+ * Members keep their partitions. In an upgrade, the generation becomes the members' epoch, and the leader's last
+ * assignment becomes the target. The group epoch is higher if that assignment is outdated. A downgrade starts a
+ * rebalance, unless a static member was replaced and the target assignment is current.
  */
 import { KafkaError } from '../../wire/errors.ts';
 import { WireError } from '../../wire/wire-error.ts';
@@ -16,18 +16,18 @@ import { type DecisionBuilder, joinGroupFailure, syncGroupFailure } from './comm
 import {
   type ConsumerGroup,
   type ConsumerMember,
-  newConsumerMember,
   newCurrentRecord,
   newMemberRecord,
   newTargetRecord,
 } from './consumer/consumer-group.ts';
 import type { Migration, Replacement } from './consumer/consumer-groups.ts';
-import { hasUserData, readAssignment, readSubscription, writeAssignment } from './consumer/embedded-protocol.ts';
+import { convertedMembers } from './consumer/converted-members.ts';
+import { hasUserData, writeAssignment } from './consumer/embedded-protocol.ts';
 import type { GroupConfig } from './group-config.ts';
 import { type GroupRecord, newGroupMetadataRecord } from './group-records.ts';
 import { groupMetadataHash } from './modern/metadata-hash.ts';
 import type { ConsumerGroupRecord } from './modern/modern-records.ts';
-import { type Assignment, sortedUnique } from './modern/topic-assignment.ts';
+import type { Assignment } from './modern/topic-assignment.ts';
 
 export class GroupMigration implements Migration {
   readonly #config: GroupConfig;
@@ -66,37 +66,18 @@ export class GroupMigration implements Migration {
   }
 
   #upgradeRecords(group: ClassicGroup): ConsumerGroupRecord[] {
-    const { groupId, generationId } = group;
+    const { groupId } = group;
     const image = this.#config.consumer.image();
-    const protocolName = group.protocolName ?? group.selectProtocol();
-
-    const members = [...group.members.values()].map((member): ConsumerMember => {
-      const subscription = readSubscription(metadataOf(member, protocolName));
-      const assigned = readAssignment(member.assignment, image);
-      return {
-        ...newConsumerMember(member.memberId),
-        instanceId: member.groupInstanceId,
-        rackId: subscription.rackId,
-        clientId: member.clientId,
-        clientHost: member.clientHost,
-        subscribedTopicNames: sortedUnique(subscription.topics),
-        rebalanceTimeoutMs: member.rebalanceTimeoutMs,
-        classic: { sessionTimeoutMs: member.sessionTimeoutMs, supportedProtocols: member.protocols },
-        memberEpoch: generationId,
-        previousMemberEpoch: generationId,
-        assigned: new Map(
-          [...assigned].map(([topicId, partitions]) => [
-            topicId,
-            new Map([...partitions].map((p) => [p, generationId])),
-          ]),
-        ),
-      };
-    });
+    // Epoch 0 is reserved for a member that joins.
+    const assignmentEpoch = Math.max(group.generationId, 1);
+    const { members, isFullyAssigned } = convertedMembers(group, assignmentEpoch, image);
+    // A static member that replaces its classic instance does not bump the group epoch itself.
+    const epoch = group.state === 'Stable' && isFullyAssigned ? assignmentEpoch : assignmentEpoch + 1;
 
     const metadataHash = groupMetadataHash(new Set(members.flatMap((member) => member.subscribedTopicNames)), image);
     return [
       ...members.map((member) => newMemberRecord(groupId, member)),
-      { kind: 'consumerEpoch', groupId, value: { epoch: generationId, metadataHash } },
+      { kind: 'consumerEpoch', groupId, value: { epoch, metadataHash } },
       ...members.map((member) =>
         newTargetRecord(
           groupId,
@@ -104,7 +85,7 @@ export class GroupMigration implements Migration {
           new Map([...member.assigned].map(([topicId, partitions]) => [topicId, new Set(partitions.keys())])),
         ),
       ),
-      { kind: 'consumerTargetEpoch', groupId, value: { assignmentEpoch: generationId, assignmentTimestamp: 0 } },
+      { kind: 'consumerTargetEpoch', groupId, value: { assignmentEpoch, assignmentTimestamp: 0 } },
       ...members.map((member) => newCurrentRecord(groupId, member)),
     ];
   }

@@ -134,6 +134,7 @@ export class GroupStore {
       if (previous?.kind === 'classic') this.#delete(groupId);
       return;
     }
+    if (previous?.kind === 'share') this.#shareGroups.delete(groupId);
     const before = previous?.kind === 'classic' ? previous : SIMPLE_GROUP;
     if (before.members.length === 0 && value.members.length > 0) this.formerTopics.forget(groupId);
     else if (before.protocolType === 'consumer') this.#classicMembersChanged(groupId, before.members, value.members);
@@ -232,8 +233,8 @@ export class GroupStore {
 
   /**
    * Returns the group that a record belongs to, and creates it if necessary. The new group replaces a simple group that
-   * an earlier offset commit created. Returns undefined if the record must be ignored: it is a tombstone for an unknown
-   * group, or its id belongs to a group of another type.
+   * an earlier offset commit created, or a group of another type whose tombstones were compacted away during the load
+   * (KAFKA-21117). Returns undefined for a tombstone that belongs to no group of this type.
    */
   #groupOf<Group extends PersistedGroup>(
     { groupId, value }: { readonly groupId: string; readonly value: unknown },
@@ -241,7 +242,8 @@ export class GroupStore {
   ): Group | undefined {
     const existing = this.#groups.get(groupId);
     if (existing instanceof GroupType) return existing;
-    if (value === null || (existing !== undefined && !isSimple(existing))) return undefined;
+    if (value === null) return undefined;
+    if (existing?.kind === 'share') this.#shareGroups.delete(groupId);
     const group = new GroupType(groupId, this.#registry);
     this.#groups.set(groupId, group);
     return group;
@@ -266,8 +268,4 @@ function consumerTopicsOf(
 ): string[] {
   const matched = subscribedTopicRegex === '' ? undefined : group.regexes().get(subscribedTopicRegex)?.topics;
   return [...subscribedTopicNames, ...(matched ?? [])];
-}
-
-function isSimple(group: PersistedGroup): boolean {
-  return group.kind === 'classic' && group.protocolType === null && group.members.length === 0;
 }

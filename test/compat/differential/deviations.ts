@@ -149,6 +149,32 @@ export const deviations: readonly Deviation[] = [
     path: /./,
     documented: 'A static member that rejoins with its current member id',
   },
+  {
+    script: /^(group-life-v|consumer-group-migration$|zombie-protocols$)/,
+    step: /(the rebalance|the other describe|the classic group) DescribeGroups/,
+    path: /memberAssignment$/,
+    ottla: '',
+    documented: 'KAFKA-21648',
+  },
+  {
+    script: /^config-rules$/,
+    step: /deadletterqueue.topic.name=no prefix/,
+    path: /^responses\[0\]\.error/,
+    documented: 'an illegal topic name for a dead-letter queue',
+  },
+  {
+    script: /^streams-group-input$/,
+    step: /another topology in the same epoch/,
+    path: /^errorCode$/,
+    apache: INVALID_REQUEST,
+    documented: 'KAFKA-21370',
+  },
+  {
+    script: /^streams-partition-counts$/,
+    step: /@specified-elsewhere/,
+    path: /partitions(\.length)?$/,
+    documented: 'copartitioned repartition topics',
+  },
 ];
 
 export function isListed(deviation: Deviation, difference: Difference): boolean {

@@ -51,6 +51,7 @@ describe('serving', () => {
     expect(await f.committed()).toBe('COORDINATOR_LOAD_IN_PROGRESS');
     expect((await f.service.listGroups([], [])).error).toBe('COORDINATOR_LOAD_IN_PROGRESS');
     expect(await f.heartbeat('m', 1)).toBe('NONE');
+    expect((await f.sync('m', 1)).error).toBe('REBALANCE_IN_PROGRESS');
     open();
     await loaded;
     expect(await f.committed()).toBe('t-0:1');

@@ -53,7 +53,7 @@ export class ClassicGroupOperations implements GroupOperations {
         clientId: member.clientId,
         clientHost: member.clientHost,
         memberMetadata: stable ? metadataOf(member, group.protocolName) : NO_BYTES,
-        memberAssignment: member.assignment,
+        memberAssignment: stable ? member.assignment : NO_BYTES,
       })),
     };
   }

@@ -225,11 +225,13 @@ export class Rebalance {
     group.remove(member.memberId);
   }
 
-  /** Clears the assignments of this generation and fails all pending SyncGroup requests. */
+  /**
+   * Fails all pending SyncGroup requests. The members keep their last assignments, because cooperative ones go on
+   * reading those partitions, and an upgrade to KIP-848 must not give them to others (KAFKA-21645).
+   */
   failSyncs(group: ClassicGroup, error: ErrorName, decision: DecisionBuilder): void {
     assert(group.state === 'CompletingRebalance', 'members wait for assignments only in CompletingRebalance');
     for (const member of group.members.values()) {
-      member.assignment = NO_BYTES;
       if (group.completeSync(member, syncGroupFailure(error), decision)) this.scheduleSession(group, member, decision);
     }
   }

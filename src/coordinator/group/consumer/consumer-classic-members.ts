@@ -215,14 +215,15 @@ export class ConsumerClassicMembers {
    * Whether the member must rejoin to get a newer assignment. There are two cases:
    *
    * 1. The target assignment is newer than the member's epoch.
-   * 2. A new target assignment is due, and the group has only classic members. No KIP-848 heartbeat will trigger the
-   *    computation, so a JoinGroup request has to. Apache Kafka leaves such a group unchanged until a member joins.
+   * 2. A new target assignment is due, perhaps because a topic has changed, and the group has only classic members.
+   *    No KIP-848 heartbeat will trigger the computation, so a JoinGroup request has to.
    */
   #isBehind(group: ConsumerGroup, { memberEpoch }: ConsumerMember, decision: DecisionBuilder): boolean {
     const { groupEpoch, assignmentEpoch } = group.epochs();
     if (memberEpoch < assignmentEpoch) return true;
-    if (memberEpoch >= groupEpoch || this.#groups.isAssignmentDelayed(group, decision.nowMs)) return false;
-    return [...group.members()].every(({ classic }) => classic !== null);
+    if (this.#groups.isAssignmentDelayed(group, decision.nowMs)) return false;
+    const isDue = memberEpoch < groupEpoch || this.#groups.hasStaleMetadata(group);
+    return isDue && [...group.members()].every(({ classic }) => classic !== null);
   }
 
   leave(group: ConsumerGroup, leaving: readonly LeavingMember[], decision: DecisionBuilder): LeaveGroupResult {

@@ -231,11 +231,7 @@ export class ConsumerGroups {
     // A group epoch below `refreshedEpoch` means that the records of the last metadata check were rolled back. The
     // subscriptions must then be checked against the metadata again.
     if (!bump && refreshedEpoch !== undefined && groupEpoch >= refreshedEpoch) return groupEpoch;
-    const names = new Set<string>();
-    for (const member of group.membersWith(updated, replacedId)) {
-      for (const name of subscribedTopicNames(member, regexes)) names.add(name);
-    }
-    const hash = groupMetadataHash(names, this.#config.image());
+    const hash = this.#metadataHashOf(group.membersWith(updated, replacedId), regexes);
     let epoch = groupEpoch;
     if (bump || hash !== metadataHash) {
       epoch++;
@@ -278,6 +274,21 @@ export class ConsumerGroups {
    */
   isAssignmentDelayed(group: ConsumerGroup, nowMs: number): boolean {
     return isWithinAssignmentInterval(group, this.#config.timesOf(group.groupId), nowMs);
+  }
+
+  /** Whether a subscribed topic has changed in a way for which the next `advance` will bump the group epoch. */
+  hasStaleMetadata(group: ConsumerGroup): boolean {
+    const { groupEpoch, metadataHash } = group.epochs();
+    if (groupEpoch >= (this.#refreshed.get(group.groupId) ?? Infinity)) return false;
+    if (this.#metadataHashOf(group.members(), group.regexes()) !== metadataHash) return true;
+    this.#refreshed.set(group.groupId, groupEpoch);
+    return false;
+  }
+
+  #metadataHashOf(members: Iterable<ConsumerMember>, regexes: Regexes): ReturnType<typeof groupMetadataHash> {
+    const names = new Set<string>();
+    for (const member of members) for (const name of subscribedTopicNames(member, regexes)) names.add(name);
+    return groupMetadataHash(names, this.#config.image());
   }
 
   #changesAssignor({ group, before, updated, replacedId }: Step): boolean {
@@ -372,9 +383,7 @@ export class ConsumerGroups {
       if (!regexes.has(regularExpression)) continue;
       decision.records.push({ kind: 'consumerRegex', groupId, regularExpression, value: null });
     }
-    const names = new Set<string>();
-    for (const member of rest) for (const name of subscribedTopicNames(member, regexes)) names.add(name);
-    const hash = groupMetadataHash(names, this.#config.image());
+    const hash = this.#metadataHashOf(rest, regexes);
     const groupEpoch = group.epochs().groupEpoch + 1;
     decision.records.push(newEpochRecord(group, groupEpoch, hash));
     finishRemoval(group, { removed: members, departure, groupEpoch }, decision);
@@ -490,7 +499,7 @@ function reportStep(
   decision.events.push(rebalanceStarted(groupId, trigger));
 }
 
-/** Returns the assignor that most members request, or the broker's default if none does. `uniform` wins a tie. */
+/** Returns the assignor that most members request, or the broker's default if none does. A tie follows the broker's list. */
 export function preferredAssignor(members: Iterable<ConsumerMember>, config: ConsumerGroupConfig) {
   const votes = new Map<string, number>();
   for (const { serverAssignor } of members) {
@@ -499,8 +508,7 @@ export function preferredAssignor(members: Iterable<ConsumerMember>, config: Con
   let preferred = config.assignors[0]!;
   let count = 0;
   for (const name of config.assignors) {
-    const winsTie = name === 'uniform' && votes.get(name) === count;
-    if ((votes.get(name) ?? 0) > count || winsTie) {
+    if ((votes.get(name) ?? 0) > count) {
       preferred = name;
       count = votes.get(name)!;
     }

@@ -61,18 +61,6 @@ export function writeSubscription(topics: readonly string[]): Buffer {
   return writer.toBuffer();
 }
 
-/**
- * Returns the partitions by topic id, omitting topics that do not exist. Throws WireError if the bytes are malformed.
- */
-export function readAssignment(bytes: Buffer, image: MetadataImage): Map<string, Set<number>> {
-  const assignment = new Map<string, Set<number>>();
-  for (const { topic, partitions } of decodeAssignment(bytes)?.assignedPartitions ?? []) {
-    const known = image.topicsByName.get(topic);
-    if (known !== undefined) assignment.set(known.topicId, new Set(partitions));
-  }
-  return assignment;
-}
-
 /** Whether the assignment carries assignor-specific user data. Kafka Streams assignments do, for example. */
 export function hasUserData(assignment: Buffer): boolean {
   return (decodeAssignment(assignment)?.userData?.length ?? 0) > 0;

@@ -120,7 +120,7 @@ function updateMember({ group, input, client, before, replacedId }: Heartbeat, d
   const updated: StreamsMember = {
     ...before,
     instanceId: input.instanceId ?? before.instanceId,
-    rackId: input.rackId ?? before.rackId,
+    rackId: isJoining ? input.rackId : (input.rackId ?? before.rackId),
     clientId: client.clientId,
     clientHost: client.clientHost,
     rebalanceTimeoutMs: input.rebalanceTimeoutMs === -1 ? before.rebalanceTimeoutMs : input.rebalanceTimeoutMs,
@@ -158,7 +158,7 @@ function topologyOf({ group, input }: Heartbeat, decision: DecisionBuilder): Top
     throw new KafkaError('INVALID_REQUEST', 'The topology is malformed: its epoch is negative.');
   }
   throw new KafkaError(
-    'INVALID_REQUEST',
+    sent.epoch === stored.epoch ? 'STREAMS_INVALID_TOPOLOGY_EPOCH' : 'INVALID_REQUEST',
     `Group ${group.groupId} already has a different topology, which cannot be changed. Stop the application and delete the group, or use a new application.id.`,
   );
 }

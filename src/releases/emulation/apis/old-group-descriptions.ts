@@ -10,13 +10,9 @@ export function withOldGroupDescriptions(api: Api): Api {
   const handler = handlerOf(api, describeGroupsRequest, describeGroupsResponse);
   const handle: typeof handler.handle = async (request, context) => {
     const response = await handler.handle(request, context);
-    const groups = response?.groups?.map(({ authorizedOperations, members, ...group }) => ({
+    const groups = response?.groups?.map(({ authorizedOperations, ...group }) => ({
       ...group,
       authorizedOperations: authorizedOperations && authorizedOperations & ~CONFIG_OPERATIONS,
-      members:
-        group.groupState === 'Stable'
-          ? members
-          : members?.map((member) => ({ ...member, memberAssignment: Buffer.alloc(0) })),
     }));
     return { ...response, groups };
   };

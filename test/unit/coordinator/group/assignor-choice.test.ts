@@ -32,13 +32,14 @@ describe('a tied vote', () => {
   test.each([
     ['range', 'uniform'],
     ['uniform', 'range'],
-  ])('a KIP-848 group chooses uniform after votes for %s and %s, although range is the default', (first, second) => {
+  ])('a KIP-848 group follows the broker setting after votes for %s and %s', (first, second) => {
     const f = new ConsumerGroupFixture(orders, { assignors: ['range', 'uniform'] });
     f.joins('a', ['orders']);
     expect(f.describeConsumer().assignorName).toBe('range');
     f.joins('b', ['orders'], { serverAssignor: first });
+    expect(f.describeConsumer().assignorName).toBe(first);
     f.joins('c', ['orders'], { serverAssignor: second });
-    expect(f.describeConsumer().assignorName).toBe('uniform');
+    expect(f.describeConsumer().assignorName).toBe('range');
   });
 });
 

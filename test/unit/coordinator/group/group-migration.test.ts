@@ -1,8 +1,9 @@
 // Online migration between the classic and the KIP-848 protocol.
 import { describe, expect, test } from 'vitest';
-import { readAssignment, writeAssignment } from '../../../../src/coordinator/group/consumer/embedded-protocol.ts';
+import { writeAssignment } from '../../../../src/coordinator/group/consumer/embedded-protocol.ts';
 import type { JoinGroupResult } from '../../../../src/coordinator/group/group-coordinator.ts';
 import { ConsumerGroupFixture, idOf, imageOf, owned } from './consumer-group-fixture.ts';
+import { readAssignment } from './embedded-clients.ts';
 import { ServiceFixture } from './service-fixture.ts';
 import { subscription, testConfig } from './shard-fixture.ts';
 
@@ -41,7 +42,8 @@ function synced(f: ConsumerGroupFixture, memberId: string, generationId: number)
   const result = f.synced(f.sync({ memberId, generationId }))!;
   return {
     error: result.error,
-    partitions: [...(readAssignment(result.assignment, orders).get(idOf('orders')) ?? [])],
+    partitions:
+      result.error === 'NONE' ? readAssignment(result.assignment).flatMap(({ partitions }) => partitions) : [],
   };
 }
 

@@ -65,7 +65,8 @@ function describeMember(
     clientTags: [...member.clientTags].map(([key, value]) => ({ key, value })),
     taskOffsets: taskOffsets.toSorted(byTask),
     taskEndOffsets: taskEndOffsets.toSorted(byTask),
-    assignment: taskLists(member.assigned),
+    // A member runs a task until it has revoked it.
+    assignment: taskLists(new Map([...member.assigned, ...member.pendingRevocation])),
     targetAssignment: taskLists(group.target(memberId, atOffset)),
     isClassic: false,
   };

@@ -96,9 +96,8 @@ export class StreamsDescriptions {
       }
       const epoch = found.topology()?.epoch ?? -1;
       if (epoch === topologyEpoch) return found;
-      return invalidRequest(
-        `The description is for topology epoch ${topologyEpoch}, but the group is at epoch ${epoch}.`,
-      );
+      const message = `The description is for topology epoch ${topologyEpoch}, but the group is at epoch ${epoch}.`;
+      return { error: 'STREAMS_INVALID_TOPOLOGY_EPOCH', message };
     });
     if ('error' in group) return group;
     const problem = descriptionProblem(topologyDescription);

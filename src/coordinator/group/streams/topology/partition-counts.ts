@@ -106,8 +106,6 @@ function copartition(subtopologies: readonly Subtopology[], state: Copartitionin
       `Copartitioned topics need equal partition counts, but ${list}. Add partitions, or repartition the stream before the join.`,
     );
   };
-  const allSpecified = [...specified.keys()];
-  const specifiedDiffer = differ(allSpecified);
 
   for (const { sourceTopics, repartitionSourceTopics, copartitionGroups } of subtopologies) {
     for (const group of copartitionGroups) {
@@ -117,11 +115,9 @@ function copartition(subtopologies: readonly Subtopology[], state: Copartitionin
       ];
       if (topics.length === 0) continue;
       const sources = topics.filter((topic) => !repartitionTopics.has(topic));
-      // A group without a source topic follows the specified counts. Kafka considers those of the whole topology here,
-      // and not only those of the group.
       if (differ(sources)) return mismatch(sources);
-      if (sources.length === 0 && specifiedDiffer) return mismatch(allSpecified);
-      const leader = sources[0] ?? allSpecified[0];
+      // A group without a source topic follows the counts that are specified for its own topics.
+      const leader = sources[0] ?? topics.find((topic) => specified.has(topic));
       const count = leader === undefined ? largest(topics.map(countOf)) : countOf(leader);
       const conflicting = topics.find((topic) => specified.has(topic) && countOf(topic) !== count);
       if (conflicting !== undefined) return mismatch([leader!, conflicting]);

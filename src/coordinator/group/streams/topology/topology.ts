@@ -84,7 +84,7 @@ export function checkChangelogTopics({ subtopologies }: Topology): Rejection | n
   );
 }
 
-/** Whether two topologies are equal. The order of the subtopologies does not matter, but every other order does. */
+/** Whether two topologies are equal. Only the order of subtopologies and of copartitioned topics does not matter. */
 export function isSameTopology(a: Topology, b: Topology): boolean {
   return a.epoch === b.epoch && canonicalText(a) === canonicalText(b);
 }
@@ -108,11 +108,10 @@ function canonicalText(topology: Topology): string {
       each.repartitionSinkTopics,
       each.repartitionSourceTopics.map(internal),
       each.stateChangelogTopics.map(internal),
-      each.copartitionGroups.map((group) => [
-        group.sourceTopics,
-        group.sourceTopicRegex,
-        group.repartitionSourceTopics,
-      ]),
+      each.copartitionGroups
+        .map((group) => [group.sourceTopics, group.sourceTopicRegex, group.repartitionSourceTopics])
+        .map((lists) => JSON.stringify(lists.map((indexes) => indexes.toSorted())))
+        .sort(),
     ]),
   );
 }

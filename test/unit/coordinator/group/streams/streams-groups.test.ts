@@ -22,6 +22,21 @@ function revoking(): StreamsFixture {
   return f;
 }
 
+test('a static member that restarts without a rack loses its old one', () => {
+  const f = fixture(2);
+  f.joins('a', { instanceId: 'i', rackId: 'r' });
+  f.beat('a', -2, { instanceId: 'i' });
+  f.joins('b', { instanceId: 'i' });
+  expect(f.group.member('b')?.rackId).toBeNull();
+});
+
+test('a streams record replaces a group of another type whose tombstones were compacted away', () => {
+  const f = fixture(2);
+  f.joins('a');
+  const stale = { kind: 'consumerEpoch', groupId: 'g', value: { epoch: 3, metadataHash: 0n } };
+  expect(memberIds(f.restarted([stale, ...f.logged.map(({ record }) => record)]))).toEqual(['a']);
+});
+
 describe('records', () => {
   test("a group's lifecycle writes Kafka's records in Kafka's order, and an unchanged heartbeat writes none", () => {
     const f = fixture(2);

@@ -137,6 +137,23 @@ describe('copartitioning', () => {
       STREAMS_STATUS.INCORRECTLY_PARTITIONED_TOPICS,
     );
   });
+
+  test('the specified counts of other repartition topics do not matter', () => {
+    const fixed = [internalTopic('p', { partitions: 3 }), internalTopic('q', { partitions: 4 })];
+    const topology = topologyOf(
+      subtopology('0', { sourceTopics: ['a'], repartitionSinkTopics: ['x', 'y', 'p', 'q'] }),
+      subtopology('1', { ...reads('x', 'y'), ...copartitioned([], [0, 1]) }),
+      subtopology('2', { repartitionSourceTopics: fixed }),
+    );
+    expect(missingOf(topology, { a: 2 })).toEqual({ x: 2, y: 2, p: 3, q: 4 });
+  });
+
+  test('the order of copartitioned topics does not make another topology', () => {
+    const joined = (...indexes: number[]) =>
+      topologyOf(subtopology('0', { sourceTopics: ['a', 'b', 'c'], ...copartitioned(indexes) }));
+    expect(isSameTopology(joined(0, 1), joined(1, 0))).toBe(true);
+    expect(isSameTopology(joined(0, 1), joined(0, 2))).toBe(false);
+  });
 });
 
 describe('an unusable topology', () => {
