@@ -56,6 +56,8 @@ def test_matches_are_copied_with_their_keys_and_headers(ottla):
     assert (result.copied, result.scanned, result.failures.count) == (2, 4, 1)
     copies = [(record.partition, record.key, record.headers["source"]) for record in ottla.records("retries")]
     assert copies == [(0, b"b", "tést"), (0, b"d", "tést")]
+    ottla.copy_records("retries", to="bare", drop_headers="source")
+    assert ["source" in record.headers for record in ottla.records("bare")] == [False, False]
 
 
 def test_a_copy_in_several_steps_writes_each_record_once(ottla, monkeypatch):

@@ -9,8 +9,14 @@ import {
   UNLIMITED_RETENTION_NOTE,
 } from '../../toolkit/client/records/old-records.ts';
 import type { Context } from './context.ts';
-import type { Output } from './output.ts';
 import { CARRIAGE_RETURN, MARK, textLines } from './split-input.ts';
+
+const SPLIT_JSON =
+  "The input looks like JSON that spans several lines, but each line becomes a record. To write it as one record, add --delimiter ''. For one record per document, pipe it through jq -c . (or jq -c '.[]' for the items of an array).";
+const UNSPLIT_LINES =
+  "A line has several carriage returns, which are written as data. If they end your records, add --delimiter '\\r'.";
+const JOINED_FILES =
+  'A line has a byte order mark inside it, which is written as data. If you have concatenated files, end each with a line break.';
 
 /** Must be called before each write. */
 type ExpiryCheck = (records: readonly EncodedRecord[], nameOf: (index: number) => string) => Promise<void>;
@@ -39,39 +45,35 @@ export function expiryWarner({ session, output }: Context, topic: string): Expir
 
 /** Yields the lines of a text, and warns if they are probably not the records that were meant. */
 export async function* checkedLines({ output }: Context, input: AsyncIterable<Buffer>): AsyncGenerator<Buffer[]> {
+  const warned = new Set<string>();
+  const warnOnce = (warning: string): void => {
+    if (!warned.has(warning)) output.warn(warning);
+    warned.add(warning);
+  };
+
+  // Searching a chunk is much faster than searching each of its lines.
+  let hasLoneReturn = false;
+  async function* searched(): AsyncGenerator<Buffer> {
+    for await (const chunk of input) {
+      hasLoneReturn ||= chunk.includes(CARRIAGE_RETURN) && /\r[^\r\n]/.test(chunk.toString('latin1'));
+      if (chunk.includes(MARK) && /[^\r\n\ufeff]\ufeff/.test(chunk.toString())) warnOnce(JOINED_FILES);
+      yield chunk;
+    }
+  }
+
   let first: Buffer | undefined;
-  for await (const lines of textLines(warningOfJoinedFiles(output, input))) {
+  for await (const found of textLines(searched())) {
+    // A program that writes CRLF to a text stream on Windows doubles the CR.
+    const lines = found.map((line) => (line[line.length - 1] === CARRIAGE_RETURN ? line.subarray(0, -1) : line));
     if (first === undefined) {
       first = lines.find(({ length }) => length > 0);
-      if (first !== undefined) warnOfFirstLine(output, first);
+      if (first !== undefined && opensJsonDocument(first)) warnOnce(SPLIT_JSON);
     }
-    // A program that writes CRLF to a text stream on Windows doubles the CR.
-    yield lines.map((line) => (line[line.length - 1] === CARRIAGE_RETURN ? line.subarray(0, -1) : line));
+    if (hasLoneReturn && found.some(hasSeveralReturns)) warnOnce(UNSPLIT_LINES);
+    yield lines;
   }
 }
 
-function warnOfFirstLine(output: Output, line: Buffer): void {
-  if (opensJsonDocument(line)) {
-    output.warn(
-      "The input looks like JSON that spans several lines, but each line becomes a record. To write it as one record, add --delimiter ''. For one record per document, pipe it through jq -c . (or jq -c '.[]' for the items of an array).",
-    );
-  } else if (line.indexOf(CARRIAGE_RETURN) !== line.lastIndexOf(CARRIAGE_RETURN)) {
-    output.warn(
-      "The first line has several carriage returns, which are written as data. If they end your records, add --delimiter '\\r'.",
-    );
-  }
-}
-
-/** A byte order mark inside a line may be data, so it stays. */
-async function* warningOfJoinedFiles(output: Output, input: AsyncIterable<Buffer>): AsyncGenerator<Buffer> {
-  let hasWarned = false;
-  for await (const chunk of input) {
-    if (!hasWarned && chunk.includes(MARK) && /[^\r\n\ufeff]\ufeff/.test(chunk.toString())) {
-      hasWarned = true;
-      output.warn(
-        'A line has a byte order mark inside it, which is written as data. If you have concatenated files, end each with a line break.',
-      );
-    }
-    yield chunk;
-  }
+function hasSeveralReturns(line: Buffer): boolean {
+  return line.indexOf(CARRIAGE_RETURN) !== line.lastIndexOf(CARRIAGE_RETURN);
 }

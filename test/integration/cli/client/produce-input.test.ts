@@ -56,7 +56,6 @@ describe.each([
     [[], '\n{\n  "a": 1\n}\n', 4, ['spans several lines']],
     [[], '[{"a":1},\n{"a":2}]\n', 2, ['spans several lines']],
     [[], '{"a":1}\n{\n', 2, []],
-    [[], 'a\rb\rc\n', 1, ["--delimiter '\\r'"]],
     [[], '[main] started,\n', 1, []],
     [['--json'], '{"value":1}\n{"value":2,"timestamp":5}\n{"value":3,"timestamp":6}', 3, ['line 2 is older']],
     [['--timestamp', '1h'], 'a', 1, []],
@@ -93,4 +92,8 @@ test('no key keeps a byte order mark, and a mark inside a line is reported', asy
   expect(stderr).toContain('byte order mark');
   const records = await broker.records('marks');
   expect(records.map(({ key, value }) => `${key}=${value}`)).toEqual(['a=1', 'b=2\ufeffc;3']);
+});
+
+test.each(['a\rb\rc\n', 'a\nb\rc\rd\r'])('the mixed line ends of %j are reported', async (input) => {
+  expect((await cli('produce mixed', { input })).stderr).toContain("--delimiter '\\r'");
 });

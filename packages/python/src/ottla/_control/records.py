@@ -4,7 +4,7 @@ from collections.abc import Iterable
 from typing import Any, Literal
 
 from .. import models
-from .._conversions import Duration, Time, epoch_ms
+from .._conversions import Duration, Time, epoch_ms, names
 from .._event_loop import refuse_to_block
 from .._records import NewRecord, Record, decode_record, encode_records
 from .base import BaseApi
@@ -118,13 +118,16 @@ class RecordsApi(BaseApi):
         keep_partitions: bool | None = None,
         partitioner: models.Partitioner | None = None,
         keep_timestamps: bool | None = None,
+        drop_headers: Iterable[str] | None = None,
         dry_run: bool | None = None,
     ) -> models.CopyStep:
         """Copies the committed records that exist now to another topic, with their keys and headers.
 
         `end_offset` and `until` are exclusive. By default, a copy gets the current time, and its key chooses its
-        partition. `dry_run` only counts the records. A call is not atomic.
+        partition. A final `*` in `drop_headers` matches a prefix. `dry_run` only counts the records. A call is not
+        atomic.
         """
+        dropped = names(drop_headers)
         cursor: str | None = None
         while True:
             step = self._port.call(
@@ -143,6 +146,7 @@ class RecordsApi(BaseApi):
                 keep_partitions=keep_partitions,
                 partitioner=partitioner,
                 keep_timestamps=keep_timestamps,
+                drop_headers=dropped,
                 dry_run=dry_run,
                 step_ms=_COPY_STEP_MS,
                 cursor=cursor,
