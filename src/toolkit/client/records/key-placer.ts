@@ -20,7 +20,7 @@ import { type Depth, sampleKeys } from './key-sample.ts';
 import { CLIENT_PARTITIONERS, evidentPartitioner, partitionOf } from './partitioner.ts';
 
 export interface PlacedRecords {
-  /** A record that must not follow the partitioner names its partition. */
+  /** The partitioner applies to the records that name no partition. */
   readonly records: readonly EncodedRecord[];
   readonly partitioner: Partitioner;
 }
@@ -64,15 +64,15 @@ export class KeyPlacer {
     }
     const hasPlaces = (this.#samples.get('deep')?.size ?? 0) > 0;
     if (!hasPlaces && tombstones.length === 0) return { records, partitioner };
-    const steps = this.#withExceptions(records, partitioner, partitionCount);
+    const steps = this.#withExceptions(records, { partitioner, partitionCount, hasTombstones: tombstones.length > 0 });
     return { records: await runTimeSliced(steps, timeSlices(this.#session)), partitioner };
   }
 
   *#withExceptions(
     records: readonly EncodedRecord[],
-    partitioner: Partitioner,
-    partitionCount: number,
+    write: { partitioner: Partitioner; partitionCount: number; hasTombstones: boolean },
   ): Steps<EncodedRecord[]> {
+    const { partitioner, partitionCount, hasTombstones } = write;
     const deep = this.#samples.get('deep')!;
     const deepest = this.#samples.get('deepest') ?? deep;
     const newValues = new Map<string, number>();
@@ -90,17 +90,17 @@ export class KeyPlacer {
       return isExplained ? place.partition : undefined;
     };
 
-    const placed: EncodedRecord[] = [];
-    for (const record of records) {
+    const placed = [...records];
+    for (let index = 0; index < records.length; index++) {
+      if ((index + 1) % CHEAP_ITEMS_PER_STEP === 0) yield;
+      const record = records[index]!;
       const { key, value } = record;
-      if (key === null) {
-        placed.push(record);
-        continue;
-      }
+      if (key === null) continue;
       const text = textOf(key);
-      const hashed = partitionOf(key, partitionCount, partitioner)!;
-      const partition = record.partition ?? choose(key, text, value === null) ?? hashed;
-      placed.push(partition === hashed ? record : { ...record, partition });
+      if (!hasTombstones && !deepest.has(text)) continue;
+      const partition =
+        record.partition ?? choose(key, text, value === null) ?? partitionOf(key, partitionCount, partitioner)!;
+      placed[index] = { ...record, partition };
 
       // A later tombstone must find this value, which is newer than the samples.
       if (value !== null) {
@@ -108,7 +108,6 @@ export class KeyPlacer {
         for (const place of [deep.get(text), deepest.get(text)])
           if (place !== undefined) Object.assign(place, { partition, isTombstone: false });
       }
-      if (placed.length % CHEAP_ITEMS_PER_STEP === 0) yield;
     }
     return placed;
   }

@@ -37,7 +37,7 @@ const LIMITS = {
   /** This is for large records, for a few keys that repeat, and for the place of a particular key. */
   deep: (count: number) => ({ partitions: count, offsets: 256, bytes: Math.min(Math.ceil(count / 8), 4) * 4 * MIB }),
   /** This is for a tombstone whose key is older than that. */
-  deepest: (count: number) => ({ partitions: count, offsets: Math.ceil(65_536 / count), bytes: 32 * MIB }),
+  deepest: (count: number) => ({ partitions: count, offsets: Math.ceil(16_384 / count), bytes: 32 * MIB }),
 } as const;
 /** Once a leader has responded, the others get this long, because the write may not need one that is frozen. */
 const SLOW_LEADER_MS = 500;
