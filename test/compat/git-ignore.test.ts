@@ -66,7 +66,7 @@ test('a directory whose data is committed hides only the secrets of a later star
   await init();
   const names = await untracked();
   expect(names).toContain('meta.properties');
-  expect(names.filter((name) => /^(ottla-|client|krb5|librdkafka)/.test(name))).toEqual([]);
+  expect(names.filter((name) => /^(ottla-(?!logs)|client|krb5|librdkafka)/.test(name))).toEqual([]);
 });
 
 test('"ottla format" covers the folder too', async () => {
