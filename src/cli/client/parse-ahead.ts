@@ -17,6 +17,8 @@ const CHUNK_BYTES = 64 * 1024;
 const CHUNKS_AHEAD = 12;
 /** Each partition of a write costs the broker an append, so each gets a quarter of a chunk, up to this total. */
 const CHUNKS_AHEAD_MAX = 100;
+/** The objects of a tiny record take far more memory than its bytes. Each header counts as a record. */
+const RECORDS_AHEAD_MAX = 60_000;
 
 /**
  * Each result has all records that have been parsed since the previous one. A failure is thrown after the records that
@@ -27,6 +29,8 @@ export async function* parseAhead<Piece extends { readonly length: number }>(
   parse: PieceParser<Piece>,
   partitionCount = 1,
 ): AsyncGenerator<NumberedRecords> {
+  const highWaterMark = Math.min(CHUNKS_AHEAD_MAX, Math.max(CHUNKS_AHEAD, Math.ceil(partitionCount / 4)));
+  const chunkRecordsMax = RECORDS_AHEAD_MAX / highWaterMark;
   const failures: unknown[] = [];
   let parsed: NumberedRecords = { records: [], numbers: [] };
   /** Yields after each chunk, so that the stream limits the chunks in `parsed`. */
@@ -35,13 +39,17 @@ export async function* parseAhead<Piece extends { readonly length: number }>(
     try {
       for await (const pieces of chunks) {
         let bytes = 0;
+        let recordCount = 0;
         for (const piece of pieces) {
+          // A chunk of tiny records counts as several.
+          for (; recordCount >= chunkRecordsMax; recordCount -= chunkRecordsMax) yield true;
           bytes += piece.length;
           const pending = parse(piece, ++number);
           const record = pending instanceof Promise ? await pending : pending;
           if (record === null) continue;
           parsed.records.push(record);
           parsed.numbers.push(number);
+          recordCount += 1 + record.headers.length;
         }
         // A long piece counts as all the chunks that it came in.
         for (let count = Math.max(1, Math.floor(bytes / CHUNK_BYTES)); count > 0; count--) yield true;
@@ -53,7 +61,6 @@ export async function* parseAhead<Piece extends { readonly length: number }>(
     }
   }
 
-  const highWaterMark = Math.min(CHUNKS_AHEAD_MAX, Math.max(CHUNKS_AHEAD, Math.ceil(partitionCount / 4)));
   const queue = Readable.from(parseChunks(), { highWaterMark });
   for await (const _ of queue) {
     while (queue.readableLength > 0) queue.read();

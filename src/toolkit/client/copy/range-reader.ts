@@ -9,6 +9,7 @@ import type { ClientSession } from '../client-session.ts';
 import { retainedBytes } from '../records/fetched-batches.ts';
 import { detached, memoryOf, memoryOfRecord } from '../records/read-topic.ts';
 import { Reader } from '../records/reader.ts';
+import { overheadOf } from '../records/record-collection.ts';
 import type { Deletion, UnreadRange } from './copy-cursor.ts';
 
 interface Queue {
@@ -26,7 +27,7 @@ interface Queue {
 }
 
 /** Each partition of a write costs the broker an append, so a chunk for many partitions has more records. */
-const CHUNK = { records: 5000, recordsPerPartition: 200 } as const;
+const CHUNK = { records: 5000, recordsPerPartition: 200, recordsMax: 50_000 } as const;
 /**
  * The partitions of a merge share this memory, but each holds at least one record. A chunk may take half as much. A
  * share that is smaller than a batch fetches that batch several times, so a command, which owns its memory, takes more.
@@ -79,7 +80,7 @@ export class RangeReader {
     const chunk: RecordData[] = [];
     let bytes = 0;
     const countMin = CHUNK.recordsPerPartition * (partitionCount - 1);
-    const countMax = Math.max(CHUNK.records, CHUNK.recordsPerPartition * partitionCount);
+    const countMax = Math.min(CHUNK.recordsMax, Math.max(CHUNK.records, CHUNK.recordsPerPartition * partitionCount));
     const bytesMax = this.#memoryFor(partitionCount) / 2;
     while (chunk.length < countMax && bytes < bytesMax) {
       const queue = this.#mustFetch ? undefined : this.#ready.pop();
@@ -128,9 +129,11 @@ export class RangeReader {
   async #fetch(chunkBytes: number): Promise<boolean> {
     const queues = [...this.#queues.values()];
     const bytes = this.#memoryFor(queues.length) / queues.length;
+    // The objects of a tiny record take far more memory than its bytes.
+    const count = Math.ceil(bytes / overheadOf([]));
     const low = queues.filter((queue) => isUnfetched(queue) && queue.bytes < bytes / 2);
     if (low.length === 0) return false;
-    const share = { partitions: new Set(low.map(({ partition }) => partition)), bytes };
+    const share = { partitions: new Set(low.map(({ partition }) => partition)), bytes, count };
     const polled = await this.#reader.poll(this.#merges ? { share } : {});
     const records = polled.filter(({ partition, offset }) => offset < this.#queues.get(partition)!.range.endOffset);
 

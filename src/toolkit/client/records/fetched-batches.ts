@@ -100,14 +100,17 @@ export class BatchDecoder {
     return offset === this.nextOffset && batch.equals(this.#batch);
   }
 
-  /** Appends records until they take `bytesMax` of memory, and returns how much they take. Throws RecordError. */
-  *decode(source: BatchSource, records: RecordData[], bytesMax: number): Steps<number> {
+  /**
+   * Appends records until they take `bytesMax` of memory or the list has `lengthMax` items, and returns how much memory
+   * they take. Throws RecordError.
+   */
+  *decode(source: BatchSource, records: RecordData[], bytesMax: number, lengthMax = Infinity): Steps<number> {
     const { topic, partition, transaction, describesBatches } = source;
     const timestampType = header.timestampType(header.attributes(this.#batch, 0));
     const leaderEpoch = header.partitionLeaderEpoch(this.#batch, 0);
     let bytes = 0;
     // With wrong offset deltas, more records may follow the last offset, and no later poll would reach them.
-    while (bytes < bytesMax || (this.isDone && !this.isLarge)) {
+    while ((bytes < bytesMax && records.length < lengthMax) || (this.isDone && !this.isLarge)) {
       const step = this.#records.next();
       if (step.done === true) {
         this.nextOffset = Math.max(this.nextOffset, header.nextOffset(this.#batch, 0));

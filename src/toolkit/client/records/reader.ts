@@ -67,8 +67,8 @@ export interface ReadOptions {
 
 export interface PollOptions {
   readonly waitMs?: number;
-  /** Fetches only these partitions, and decodes about `bytes` of each. */
-  readonly share?: { readonly partitions: ReadonlySet<number>; readonly bytes: number };
+  /** Fetches only these partitions, and decodes about `bytes` and at most `count` records of each. */
+  readonly share?: { readonly partitions: ReadonlySet<number>; readonly bytes: number; readonly count: number };
 }
 
 export interface PartitionProgress {
@@ -93,6 +93,12 @@ interface Fetched {
   readonly leaderId: number;
   readonly cursors: readonly Cursor[];
   readonly result: PromiseSettledResult<readonly FetchedPartition[]>;
+}
+
+interface DecodeLimit {
+  readonly bytesMax: number;
+  /** The length that the list of records may reach. */
+  readonly lengthMax: number;
 }
 
 const FETCH_WAIT_MS = 250;
@@ -276,9 +282,12 @@ export class Reader {
       for (const fetched of result.value) {
         const cursor = this.#cursors.get(fetched.partitionIndex)!;
         if (cursor.isStopped || bytes >= this.#pollBytes || retained >= RETAINED_BYTES_MAX) continue;
-        const bytesMax = Math.min(this.#pollBytes, share?.bytes ?? POLL_BYTES_MAX);
         const count = records.length;
-        bytes += await this.#read(cursor, share ? ownCopy(fetched) : fetched, records, bytesMax).catch(
+        const limit = {
+          bytesMax: Math.min(this.#pollBytes, share?.bytes ?? POLL_BYTES_MAX),
+          lengthMax: count + (share?.count ?? Number.POSITIVE_INFINITY),
+        };
+        bytes += await this.#read(cursor, share ? ownCopy(fetched) : fetched, records, limit).catch(
           (error: unknown) => {
             failures.push(error instanceof RecordError ? this.#unreadable(cursor, error) : error);
             return 0;
@@ -308,8 +317,9 @@ export class Reader {
   }
 
   /** Decodes one partition's response into `records`, advances its cursor, and returns the decoded size. */
-  async #read(cursor: Cursor, fetched: FetchedPartition, records: RecordData[], bytesMax: number): Promise<number> {
+  async #read(cursor: Cursor, fetched: FetchedPartition, records: RecordData[], limit: DecodeLimit): Promise<number> {
     const { partition } = cursor;
+    const { bytesMax, lengthMax } = limit;
     if (errorName(fetched.errorCode) === 'OFFSET_OUT_OF_RANGE') return this.#returnToLog(cursor).then(() => 0);
     if (fetched.errorCode !== 0) throw readError(this.#topic, partition, fetched.errorCode);
     const { logStartOffset, lastStableOffset, highWatermark } = fetched;
@@ -338,13 +348,18 @@ export class Reader {
         const { topic, describesBatches } = this.#options;
         const source = { topic, partition, transaction, describesBatches };
         const decoder = this.#decoderOf(cursor, batch, endOffset);
-        const steps = this.#decode(cursor, decoder, { source, bytesMax: bytesMax - bytes }, records);
+        const steps = this.#decode(
+          cursor,
+          decoder,
+          { source, limit: { bytesMax: bytesMax - bytes, lengthMax } },
+          records,
+        );
         const decoded = decoder.isLarge
           ? readLargeBatch(this.#session, steps, this.#budget)
           : runTimeSliced(steps, this.#budget);
         bytes += decoded instanceof Promise ? await decoded : decoded;
       }
-      if (bytes >= bytesMax || cursor.offset >= endOffset) break;
+      if (bytes >= bytesMax || records.length >= lengthMax || cursor.offset >= endOffset) break;
       if (this.#budget.isSpent()) await this.#budget.nextIteration();
     }
     // An unclean leader election can shorten the log. A reader that waited for the old end would never finish.
@@ -364,11 +379,11 @@ export class Reader {
   *#decode(
     cursor: Cursor,
     decoder: BatchDecoder,
-    { source, bytesMax }: { source: BatchSource; bytesMax: number },
+    { source, limit }: { source: BatchSource; limit: DecodeLimit },
     records: RecordData[],
   ): Steps<number> {
     try {
-      const bytes = yield* decoder.decode(source, records, bytesMax);
+      const bytes = yield* decoder.decode(source, records, limit.bytesMax, limit.lengthMax);
       if (!decoder.isDone && !decoder.isHeavy) cursor.unfinished = decoder;
       return bytes;
     } finally {

@@ -3,6 +3,7 @@ import { PassThrough, Readable } from 'node:stream';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { Output } from '../../../../src/cli/client/output.ts';
 import { retainedBytes } from '../../../../src/toolkit/client/records/fetched-batches.ts';
+import { Producer } from '../../../../src/toolkit/client/records/producer.ts';
 import { Reader } from '../../../../src/toolkit/client/records/reader.ts';
 import { clientCli, outputOf } from '../../../support/clients/client-cli.ts';
 import { startTestkit } from '../../../support/clusters/front-ends.ts';
@@ -71,6 +72,22 @@ it('keeps few decompressed batches in memory while it merges a wide topic', asyn
   // Each partition has a batch of 800 kB, of which a poll decodes only a share.
   const polled = poll.mock.settledResults.map(({ value }) => retainedBytes(value));
   expect(Math.max(...polled)).toBeLessThan(40_000_000);
+});
+
+it('limits the tiny records that a copy holds, whatever the number of partitions', async () => {
+  const kafka = await startTestkit('broker', {
+    topics: [
+      { name: 'from', partitions: 2 },
+      { name: 'to', partitions: 500 },
+    ],
+  });
+  const cli = clientCli('--bootstrap', kafka.bootstrapServers);
+  await outputOf(cli('produce from --spread', { input: '\n'.repeat(120_000) }));
+  using poll = vi.spyOn(Reader.prototype, 'poll');
+  using send = vi.spyOn(Producer.prototype, 'send');
+  await outputOf(cli('copy from to'));
+  expect(Math.max(...poll.mock.settledResults.map(({ value }) => value.length))).toBeLessThan(50_000);
+  expect(Math.max(...send.mock.calls.map(([{ records }]) => records.length))).toBe(50_000);
 });
 
 it('creates a topic again that was deleted just after the previous line of a slow input', async () => {
