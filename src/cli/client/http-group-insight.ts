@@ -2,6 +2,7 @@
 
 import { partitionName } from '../../toolkit/client/admin/phrases.ts';
 import type { BrokerInsight } from '../../toolkit/client/broker-insight.ts';
+import { filledByFault } from '../../toolkit/client/full-disks.ts';
 import { TestkitError } from '../../toolkit/public/errors.ts';
 import type { GroupPartition, WaitCondition } from '../../toolkit/public/groups.ts';
 import type { Backend } from '../../toolkit/public/operations.ts';
@@ -56,7 +57,12 @@ export function httpGroupInsight(http: Backend, isOttla: () => Promise<boolean>)
 
     wasDeleted: (group) => isMet({ group, members: 0 }),
     isMet,
-    fullDisk: async () => null,
+    async fullDisk(nodeId) {
+      const fault = (await unlessFailed(() => http('listFaults', {})))?.find(
+        ({ rule, state }) => state === 'active' && rule.disk === 'full' && (rule.nodeId ?? nodeId) === nodeId,
+      );
+      return fault === undefined ? null : filledByFault(fault.id, nodeId);
+    },
     lastFailedWrite: async () => null,
   };
 }

@@ -3,7 +3,7 @@
  * metadata from before the previous call. The brokers are reached through sockets or, inside a broker, through links.
  */
 
-import { pause, unlessAborted, type Waits } from '../../base/abortable-waits.ts';
+import { unlessAborted, type Waits } from '../../base/abortable-waits.ts';
 import { LOOKUP_CLIENT_ID } from '../../base/client-traits.ts';
 import type { Clock } from '../../base/clock.ts';
 import { quoted } from '../../base/phrases.ts';
@@ -24,9 +24,11 @@ import type { MessageSchema } from '../../wire/schema.ts';
 import { TestkitError } from '../public/errors.ts';
 import type { BrokerInsight } from './broker-insight.ts';
 import { suggestion } from './checked-input.ts';
+import { fullDisks } from './full-disks.ts';
 import { missingApiError } from './missing-apis.ts';
 import { assertSuccess, isRetriable, requestError } from './request-errors.ts';
-import { REQUEST_TIMEOUT_MS, RETRY_MS } from './retry-times.ts';
+import { REQUEST_TIMEOUT_MS } from './retry-times.ts';
+import { retrying } from './retrying.ts';
 import { assertTopicName } from './topic-names.ts';
 
 export interface BrokerAddress {
@@ -59,7 +61,7 @@ interface ClusterClientOptions extends Waits {
   readonly retryMs?: number;
   /** Replaces `retryMs` for a caller that has a deadline. It returns the time that a call has from now on. */
   readonly remainingMs?: () => number;
-  /** Receives the last failure of a call that is still retried after the usual time. */
+  /** Receives the last failure of a call that is still retried after the usual time, or despite a full disk. */
   readonly onOutage?: (failure: TestkitError) => void;
 }
 
@@ -67,8 +69,6 @@ export type TopicMetadata = MetadataResponse['topics'][number];
 
 /** A request has this long even after a deadline, so that a timeout of 0 still makes one attempt. */
 const REQUEST_TIMEOUT_MIN_MS = 5000;
-const RETRY_BACKOFF_MIN_MS = 2;
-const RETRY_BACKOFF_MAX_MS = 200;
 const COORDINATOR_KEY_TYPES = { group: 0, transaction: 1 } as const;
 
 export class ClusterClient {
@@ -194,34 +194,15 @@ export class ClusterClient {
     return found.nodeId;
   }
 
-  /**
-   * Repeats `attempt` while it fails with a retriable error, and rejects with the last error when the time is over. That
-   * time starts at the first failure, which may be a timeout. Only a caller's own `timeoutMs` starts now.
-   */
-  async retrying<T>(attempt: () => Promise<T>, timeoutMs?: number): Promise<T> {
-    const { clock, retryMs = RETRY_MS, remainingMs } = this.#options;
-    const limitMs = timeoutMs ?? remainingMs?.();
-    const startMs = clock.monotonicMs();
-    let onOutage = timeoutMs === undefined ? this.#options.onOutage : undefined;
-    let failedAtMs: number | undefined;
-    let retriedMs = 0;
-    for (let backoffMs = RETRY_BACKOFF_MIN_MS; ; backoffMs = Math.min(2 * backoffMs, RETRY_BACKOFF_MAX_MS)) {
-      try {
-        return await attempt();
-      } catch (error) {
-        const nowMs = clock.monotonicMs();
-        // After a longer gap, the process was probably suspended, which must not use up its retries.
-        retriedMs += Math.min(nowMs - (failedAtMs ?? nowMs), REQUEST_TIMEOUT_MS);
-        failedAtMs = nowMs;
-        const leftMs = limitMs === undefined ? retryMs - retriedMs : startMs + limitMs - nowMs;
-        if (!isRetriable(error) || leftMs < backoffMs) throw error;
-        if (retriedMs >= RETRY_MS) {
-          onOutage?.(error as TestkitError);
-          onOutage = undefined;
-        }
-      }
-      await pause(this.#options, backoffMs);
-    }
+  /** Repeats `attempt` while it fails with a retriable error. A caller's own `timeoutMs` replaces the client's limits. */
+  retrying<T>(attempt: () => Promise<T>, timeoutMs?: number): Promise<T> {
+    const { remainingMs, onOutage } = this.#options;
+    return retrying(attempt, {
+      ...this.#options,
+      timeoutMs: timeoutMs ?? remainingMs?.(),
+      onOutage: timeoutMs === undefined ? onOutage : undefined,
+      findFullDisks: (failure) => fullDisks(this, failure),
+    });
   }
 
   async #send<Req extends MessageSchema, Res extends MessageSchema>(

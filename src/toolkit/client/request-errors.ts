@@ -7,6 +7,25 @@ import { type ErrorName, errorName, errors } from '../../wire/errors.ts';
 import { TestkitError } from '../public/errors.ts';
 
 const DENIAL_ADVICE = 'Add an ACL that allows it, or log in as another user.';
+const STORAGE_ADVICE = "The broker's disk may be full or have failed. Its log has the reason.";
+
+/** A failure that lasts until there is space on a broker's disk. */
+export class FullDiskError extends TestkitError {
+  constructor(cause: TestkitError, disks: string) {
+    const facts = cause instanceof UnexplainedStorageError ? cause.facts : sentenceOf(cause);
+    super(cause.code, `${facts} ${disks}`, { cause, ...(cause.kafkaError && { kafkaError: cause.kafkaError }) });
+  }
+}
+
+/** Most responses have no field for the reason of a KAFKA_STORAGE_ERROR. */
+class UnexplainedStorageError extends TestkitError {
+  readonly facts: string;
+
+  constructor(facts: string) {
+    super('OTTLA_REQUEST_FAILED', `${facts} ${STORAGE_ADVICE}`, { kafkaError: 'KAFKA_STORAGE_ERROR' });
+    this.facts = facts;
+  }
+}
 
 function codeOf(error: ErrorName): OttlaErrorCode {
   if (error.endsWith('_AUTHORIZATION_FAILED')) return 'OTTLA_NOT_AUTHORIZED';
@@ -19,6 +38,7 @@ export function requestError(action: string, error: ErrorName, message?: string 
   const code = codeOf(error);
   const detail = message || (code === 'OTTLA_NOT_AUTHORIZED' ? DENIAL_ADVICE : null);
   const text = `Could not ${action}: ${error}.${detail === null ? '' : ` ${detail}`}`;
+  if (error === 'KAFKA_STORAGE_ERROR' && detail === null) return new UnexplainedStorageError(text);
   return new TestkitError(code, text, { kafkaError: error });
 }
 
@@ -53,6 +73,10 @@ export function isRetriable(error: unknown): boolean {
     error.kafkaError !== null &&
     'retriable' in errors[error.kafkaError as ErrorName]
   );
+}
+
+export function isStorageError(error: unknown): boolean {
+  return error instanceof TestkitError && error.kafkaError === 'KAFKA_STORAGE_ERROR';
 }
 
 /**

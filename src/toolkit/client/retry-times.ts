@@ -6,3 +6,5 @@ export const REQUEST_TIMEOUT_MS = 30_000;
 export const RETRY_MS = 15_000;
 /** This is for work that would be costly to start again. It is the default of `default.api.timeout.ms`. */
 export const OUTAGE_MAX_MS = 60_000;
+/** Another replica takes over from a failed disk within this time. A disk or a memory limit that is full stays full. */
+export const STORAGE_RETRY_MS = 2000;

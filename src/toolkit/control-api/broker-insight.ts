@@ -4,6 +4,7 @@ import { topicEntries } from '../../config/config-entries.ts';
 import { CLUSTER_RESOURCE_NAME } from '../../security/authorization/acl-types.ts';
 import { SUPER_USER_PERMISSIONS } from '../../security/authorization/permissions.ts';
 import type { BrokerInsight } from '../client/broker-insight.ts';
+import { filledByFault } from '../client/full-disks.ts';
 import { TestkitError } from '../public/errors.ts';
 import type { EventFilter, KafkaEvent } from '../public/events.ts';
 import { sharingIn } from './boundaries.ts';
@@ -57,9 +58,7 @@ export function brokerInsight(cluster: ClusterLinks, caller: Caller): BrokerInsi
     groupStarts: (ids) => groupStarts({ askAll: (operation, args) => askAll(cluster, operation, args) }, ids),
     async fullDisk(nodeId) {
       const id = await ask(nodeId, fullDiskFault, null);
-      return id === null
-        ? null
-        : `Fault ${id} has filled the disk of broker ${nodeId}. Remove the fault to write again.`;
+      return id === null ? null : filledByFault(id, nodeId);
     },
     async lastFailedWrite(topic) {
       const events = await eventsOf({ topic, kind: ['record-rejected', 'access-denied', 'fault-hit'] });

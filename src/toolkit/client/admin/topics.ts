@@ -16,11 +16,12 @@ import type { TopicDetails, TopicSummary } from '../../public/topics.ts';
 import { suggestion } from '../checked-input.ts';
 import type { ClientSession } from '../client-session.ts';
 import type { ClusterClient, TopicMetadata } from '../cluster-client.ts';
-import { assertSuccess, requestError } from '../request-errors.ts';
+import { assertSuccess, FullDiskError, isStorageError, requestError } from '../request-errors.ts';
+import { RETRY_MS } from '../retry-times.ts';
 import { assertTopicName } from '../topic-names.ts';
 import { type LocatedPartition, logRanges, type OmitsPartition, partitionsOf } from './log-offsets.ts';
 import { partitionName } from './phrases.ts';
-import { pollUntil } from './polling.ts';
+import { type Poll, pollUntil } from './polling.ts';
 import { assertNotInternal, assertUnprotected } from './protected-topics.ts';
 import { deletionProblem, leadersProblem } from './topic-readiness.ts';
 
@@ -125,12 +126,34 @@ export async function createTopic(session: ClientSession, input: Input<'createTo
     return { name, internal: false, ...sizes, id, partitions: [], configs: {} };
   }
 
-  await pollUntil(session, {
-    goal: `the leaders of the new topic ${quoted(name)}`,
-    timeoutMs: PROPAGATION_TIMEOUT_MS,
+  await awaitLeaders(session, {
+    subject: `the new topic ${quoted(name)}`,
     check: () => leadersProblem(client, name, response.topics[0]?.topicId ?? ZERO_UUID),
   });
   return describeTopic(session, { topic: name });
+}
+
+/** The controller creates partitions although a broker has no space for their logs. */
+async function awaitLeaders(
+  session: ClientSession,
+  { subject, check }: { subject: string; check: Poll['check'] },
+): Promise<void> {
+  const client = session.client.with({ retryMs: RETRY_MS });
+  let fullDisk: FullDiskError | undefined;
+  await pollUntil(session, {
+    goal: `the leaders of ${subject}`,
+    timeoutMs: PROPAGATION_TIMEOUT_MS,
+    async check() {
+      try {
+        return await check().catch((error) => (isStorageError(error) ? client.retrying(check) : Promise.reject(error)));
+      } catch (error) {
+        if (!(error instanceof FullDiskError)) throw error;
+        fullDisk = error;
+        return null;
+      }
+    },
+  });
+  if (fullDisk) throw new FullDiskError(fullDisk, `The change has been made, and clients can then use ${subject}.`);
 }
 
 /** The broker decides which settings exist, because Apache Kafka may have some that Ottla does not know. */
@@ -169,9 +192,8 @@ export async function addPartitions(session: ClientSession, input: Input<'addPar
     resultOf: ({ results }) => results[0]!,
     errorIfApplied: 'INVALID_PARTITIONS',
   });
-  await pollUntil(session, {
-    goal: `the leaders of the new partitions of topic ${quoted(name)}`,
-    timeoutMs: PROPAGATION_TIMEOUT_MS,
+  await awaitLeaders(session, {
+    subject: `the new partitions of topic ${quoted(name)}`,
     check: () => leadersProblem(client, name, topic.topicId, current),
   });
   return describeTopic(session, { topic: name });

@@ -1,6 +1,6 @@
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { TopicFeeder } from '../../../../src/toolkit/check/topic-feeder.ts';
-import { describeTopic } from '../../../../src/toolkit/client/admin/topics.ts';
+import { createTopic, describeTopic } from '../../../../src/toolkit/client/admin/topics.ts';
 import { ClusterClient } from '../../../../src/toolkit/client/cluster-client.ts';
 import { readyTopic } from '../../../../src/toolkit/control-api/seeds/load-seeds.ts';
 import { type ErrorName, errorCode } from '../../../../src/wire/errors.ts';
@@ -9,7 +9,7 @@ import { VirtualTime } from '../../../support/disks/logs.ts';
 const UNAVAILABLE = 'OFFSET_NOT_AVAILABLE';
 
 /** One broker leads both partitions of a topic. `errorAt` decides whether it reveals the end of the second. */
-function cluster(errorAt: (nowMs: number) => ErrorName) {
+function cluster(errorAt: (nowMs: number) => ErrorName, usableBytes = 1e9) {
   const time = new VirtualTime(0);
   let ticking = setImmediate(function tick() {
     time.advance(10);
@@ -29,6 +29,8 @@ function cluster(errorAt: (nowMs: number) => ErrorName) {
   };
   const responses = {
     MetadataRequest: () => ({ brokers: [{ nodeId: 1 }], topics: [{ name: 't', errorCode: 0, partitions }] }),
+    CreateTopicsRequest: () => ({ topics: [{ errorCode: 0 }] }),
+    DescribeLogDirsRequest: () => ({ results: [{ logDir: '/data', totalBytes: 1e10, usableBytes }] }),
     DescribeConfigsRequest: () => ({ results: [{ errorCode: 0, configs: [] }] }),
     ListOffsetsRequest: ({ topics }) => ({ topics: [{ name: 't', partitions: topics[0].partitions.map(offsetOf) }] }),
   };
@@ -56,6 +58,23 @@ describe('a description of a topic', () => {
     ['a long failover', (nowMs) => (nowMs < 9000 ? 'NOT_LEADER_OR_FOLLOWER' : nowMs < 10_000 ? UNAVAILABLE : 'NONE')],
   ])('has all offsets after %s', async (_cause, errorAt) => {
     expect(endsOf(await describeTopic(cluster(errorAt), { topic: 't' }))).toEqual([7, 7]);
+  });
+});
+
+describe('the creation of a topic whose log cannot be opened', () => {
+  it('names the full disk without waiting for its timeout', async () => {
+    const session = cluster((nowMs) => (nowMs < 5000 ? 'KAFKA_STORAGE_ERROR' : 'NONE'), 4096);
+    await expect(createTopic(session, { name: 't' })).rejects.toMatchObject({
+      kafkaError: 'KAFKA_STORAGE_ERROR',
+      message: expect.stringMatching(/ERROR\. The disk of broker 1 is full: \/data has 4096 bytes free.*has been made/),
+    });
+  });
+
+  it('keeps waiting if the disk has space, and then suspects the disk', async () => {
+    const recovering = cluster((nowMs) => (nowMs < 20_000 ? 'KAFKA_STORAGE_ERROR' : 'NONE'));
+    expect(endsOf(await createTopic(recovering, { name: 't' }))).toEqual([7, 7]);
+    const failed = cluster(() => 'KAFKA_STORAGE_ERROR');
+    await expect(createTopic(failed, { name: 't' })).rejects.toThrow(/Timed out.*disk may be full or have failed/);
   });
 });
 
