@@ -66,7 +66,7 @@ export type { BrokerStatus, ClusterStatus } from './toolkit/public/cluster.ts';
 export type * from './toolkit/public/configs.ts';
 export type { CopyOptions, CopyResult } from './toolkit/public/copy.ts';
 export type * from './toolkit/public/delivery.ts';
-export { TestkitError } from './toolkit/public/errors.ts';
+export { type RecordRange, TestkitError, type WriteOutcome } from './toolkit/public/errors.ts';
 export type { EventFilter, EventKind, EventOptions, KafkaEvent } from './toolkit/public/events.ts';
 export type * from './toolkit/public/explain.ts';
 export type { FaultApi, FaultError } from './toolkit/public/fault-names.ts';

@@ -148,9 +148,9 @@ export class Output {
   }
 
   error(error: TestkitError): void {
-    const { code, message, kafkaError } = error;
+    const { code, message, kafkaError, write } = error;
     const lines = this.isJson
-      ? [JSON.stringify({ error: { code, message, kafkaError } })]
+      ? [JSON.stringify({ error: { code, message, kafkaError, write } })]
       : (error instanceof ExplainedTimeoutError ? error.lines : [wordingOf(error)]).map(
           (line, index) => `${index === 0 ? 'ottla: ' : ''}${this.worded(line)}`,
         );

@@ -5,6 +5,7 @@ import { BINARY_FORMATS } from '../../base/binary-formats.ts';
 import { errorMessage } from '../../base/error-text.ts';
 import { counted, quoted } from '../../base/phrases.ts';
 import type { EncodedRecord } from '../../toolkit/client/records/encoded-record.ts';
+import { InputProgress } from '../../toolkit/client/records/failed-write.ts';
 import { Producer } from '../../toolkit/client/records/producer.ts';
 import { afterLookups } from '../../toolkit/client/schemas/registered-messages.ts';
 import { mayCarryId } from '../../toolkit/client/schemas/schema-ids.ts';
@@ -184,26 +185,31 @@ async function writeAll(
     return encoded(given, piece, input.nameOf(number));
   };
 
-  let written = 0;
+  const progress = new InputProgress();
   try {
     for await (const { records, numbers } of parseAhead(input.pieces, parse, partitions.length)) {
       if (records.length === 0) continue;
       const nameOf = (index: number): string => input.nameOf(numbers[index]!);
       if (flags.json === true || flags.timestamp !== undefined) await checkExpiry(records, nameOf);
-      const positions = await producer.send({ topic, records, nameOf });
-      written += records.length;
+      const positions = await progress.track(numbers, () => producer.send({ topic, records, nameOf }));
 
       if (output.isJson) await output.print(positions.map(positionLine).join(''));
-      if (values.length === 0 && context.input().isTTY !== true) output.progress(`Wrote ${counted(written, 'record')}`);
+      if (values.length === 0 && context.input().isTTY !== true)
+        output.progress(`Wrote ${counted(progress.written, 'record')}`);
     }
   } catch (error) {
-    throw error instanceof TestkitError ? withProgress(error, written, flags) : error;
+    if (!(error instanceof TestkitError)) throw error;
+    throw progress.failure(error, {
+      nameOf: input.nameOf,
+      count: values.length || Infinity,
+      advice: adviceOn(error, flags),
+    });
   } finally {
     output.clearProgress();
     if (values.length === 0) context.input().destroy();
   }
 
-  if (!output.isJson) await output.done(null, `Wrote ${counted(written, 'record')} to ${quoted(topic)}.`);
+  if (!output.isJson) await output.done(null, `Wrote ${counted(progress.written, 'record')} to ${quoted(topic)}.`);
 }
 
 /** This is faster than JSON.stringify. The name of a topic needs no escapes, and has nothing that a terminal acts on. */
@@ -235,18 +241,8 @@ async function* readInput({ input, output }: Context): AsyncGenerator<Buffer> {
   }
 }
 
-function withProgress(error: TestkitError, written: number, { keepPartitions, partition }: ProduceFlags): TestkitError {
-  const { code, kafkaError } = error;
-  const sentences = [error.message];
-  if (
-    keepPartitions === true &&
-    partition === undefined &&
-    code === 'OTTLA_INVALID_ARGUMENT' &&
-    kafkaError === 'UNKNOWN_TOPIC_OR_PARTITION'
-  ) {
-    sentences.push('Create the topic with enough partitions, or leave out --keep-partitions.');
-  }
-  if (written > 0)
-    sentences.push(`Before this, ${counted(written, 'record')} ${written === 1 ? 'was' : 'were'} written.`);
-  return new TestkitError(code, sentences.join(' '), kafkaError === null ? {} : { kafkaError });
+function adviceOn({ code, kafkaError }: TestkitError, { keepPartitions, partition }: ProduceFlags): string[] {
+  const lacksPartition = code === 'OTTLA_INVALID_ARGUMENT' && kafkaError === 'UNKNOWN_TOPIC_OR_PARTITION';
+  if (!lacksPartition || keepPartitions !== true || partition !== undefined) return [];
+  return ['Create the topic with enough partitions, or leave out --keep-partitions.'];
 }

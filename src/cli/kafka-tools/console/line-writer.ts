@@ -2,6 +2,7 @@
 import { pause } from '../../../base/abortable-waits.ts';
 import { loneBatchSizeOf } from '../../../toolkit/client/records/batch-plan.ts';
 import type { EncodedRecord } from '../../../toolkit/client/records/encoded-record.ts';
+import { InputProgress } from '../../../toolkit/client/records/failed-write.ts';
 import { type PreparedWrite, Producer } from '../../../toolkit/client/records/producer.ts';
 import { invalid, TestkitError } from '../../../toolkit/public/errors.ts';
 import { compressionTypes, RECORD_BATCH_OVERHEAD } from '../../../wire/records/record-batch.ts';
@@ -21,6 +22,7 @@ const PARTITIONERS = ['internals.DefaultPartitioner', 'RoundRobinPartitioner', '
 );
 
 export class LineWriter {
+  readonly progress = new InputProgress();
   readonly #session: Connection['session'];
   readonly #options: WriterOptions;
   readonly #producer: Producer;
@@ -124,6 +126,6 @@ export class LineWriter {
       await this.#send(records.slice(0, half), numbers.slice(0, half));
       return this.#send(records.slice(half), numbers.slice(half));
     }
-    await write();
+    await this.progress.track(numbers, write);
   }
 }

@@ -132,6 +132,8 @@ async function writeInput(
       if (done === true) return;
       await writer.write(value, interrupted);
     }
+  } catch (error) {
+    throw error instanceof TestkitError ? writer.progress.failure(error, { nameOf: (line) => `line ${line}` }) : error;
   } finally {
     stdin.destroy();
   }

@@ -3,7 +3,7 @@
  * the application returns each of them to the queue.
  */
 
-import { counted, quoted } from '../../../base/phrases.ts';
+import { quoted } from '../../../base/phrases.ts';
 import type { CopyStep } from '../../public/copy.ts';
 import { invalid, TestkitError } from '../../public/errors.ts';
 import type { Input } from '../../public/operations.ts';
@@ -20,9 +20,15 @@ import { assertTopicName } from '../topic-names.ts';
 import { type CopyProgress, decodeCursor, encodeCursor, type UnreadRange } from './copy-cursor.ts';
 import { copyNotes } from './copy-notes.ts';
 import { CopyWriter } from './copy-writer.ts';
+import { failedCopy } from './failed-copy.ts';
 import { RangeReader } from './range-reader.ts';
 
 type Query = Input<'copyRecords'>;
+
+/** The records whose copies are being written. */
+interface Chunk {
+  records: readonly RecordData[];
+}
 
 const FIELDS = ['key', 'value'] as const;
 
@@ -41,6 +47,7 @@ export async function copyRecords(
   const matcher = new RecordMatcher(session, { filter, search, decode: true, decoder, failures: earlier?.failures });
   let progress = earlier;
   let startCursor: string | undefined;
+  const chunk: Chunk = { records: [] };
   try {
     const { topicId, partitions } = await session.client.retrying(() => session.client.topic(topic));
     if (earlier !== null && earlier.topicId !== topicId) {
@@ -52,9 +59,10 @@ export async function copyRecords(
     progress ??= await beginCopy(session, query, topicId);
     if (earlier === null && query.dryRun === true)
       startCursor = encodeCursor({ ...progress, failures: matcher.failures });
-    await copyStep(session, query, { progress, matcher, partitionCount: partitions.length, watch });
+    await copyStep(session, query, { progress, matcher, partitionCount: partitions.length, watch, chunk });
   } catch (error) {
-    throw query.dryRun === true || progress === null ? error : withProgress(withPackageFailure(error), topic, progress);
+    if (query.dryRun === true || progress === null) throw error;
+    throw failedCopy(withPackageFailure(error), { topic, progress, pending: chunk.records });
   }
   const { copied, scanned, plain } = progress;
   const { failures } = matcher;
@@ -139,7 +147,8 @@ async function copyStep(
     matcher,
     partitionCount,
     watch,
-  }: { progress: CopyProgress; matcher: RecordMatcher; partitionCount: number; watch: CopyWatcher },
+    chunk,
+  }: { progress: CopyProgress; matcher: RecordMatcher; partitionCount: number; watch: CopyWatcher; chunk: Chunk },
 ): Promise<void> {
   const { topic, max = Number.POSITIVE_INFINITY, stepMs = Number.POSITIVE_INFINITY } = query;
   const { since = Number.NEGATIVE_INFINITY, until = Number.POSITIVE_INFINITY } = query;
@@ -157,7 +166,9 @@ async function copyStep(
     const readAtMs = session.clock.monotonicMs();
     const inRange = (query.since ?? query.until) === undefined ? records : records.filter(isInRange);
     const matches = (await matcher.select(inRange)).slice(0, max - progress.copied);
+    chunk.records = matches;
     await writer.write(matches, progress);
+    chunk.records = [];
     const { scanned, deletions } = reader.advance();
     progress.copied += matches.length;
     progress.scanned += scanned;
@@ -183,16 +194,4 @@ function remainingIn(ranges: readonly UnreadRange[]): number {
 
 function isUnread({ offset, endOffset }: UnreadRange): boolean {
   return offset < endOffset;
-}
-
-/** A copy is not atomic, so its error says where to continue. */
-function withProgress(error: unknown, topic: string, progress: CopyProgress): unknown {
-  const { copied, ranges } = progress;
-  if (!(error instanceof TestkitError) || copied === 0) return error;
-  const places = ranges.filter(isUnread).map(({ partition, offset }) => `partition ${partition} from offset ${offset}`);
-  const message = `${error.message} Earlier writes had copied ${counted(copied, 'record')}. Still to copy: ${places.join(', ')}.`;
-  return new TestkitError(error.code, [message, ...copyNotes(topic, progress)].join(' '), {
-    cause: error,
-    ...(error.kafkaError === null ? {} : { kafkaError: error.kafkaError }),
-  });
 }

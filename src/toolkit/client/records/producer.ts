@@ -1,7 +1,7 @@
 /**
  * An idempotent producer. Each partition has one batch in flight, and a retry repeats its sequence number, so a leader
- * change neither duplicates nor reorders records. A write is not atomic: if it fails, the error says how much of it was
- * acknowledged.
+ * change neither duplicates nor reorders records. A write is not atomic: if it fails, the error says what became of each
+ * record.
  */
 
 import { blame } from '../../../base/blame.ts';
@@ -17,10 +17,20 @@ import { TestkitError } from '../../public/errors.ts';
 import type { RecordPosition } from '../../public/records.ts';
 import type { Partitioner } from '../../public/schemas.ts';
 import type { ClientSession } from '../client-session.ts';
-import { assertSuccess, isRetriable, partitionError, requestError } from '../request-errors.ts';
+import { fullDisks } from '../full-disks.ts';
+import {
+  assertSuccess,
+  FullDiskError,
+  isRetriable,
+  isStorageError,
+  partitionError,
+  requestError,
+} from '../request-errors.ts';
+import { STORAGE_RETRY_MS } from '../retry-times.ts';
 import { type PlannedBatch, planBatches, recordInput } from './batch-plan.ts';
 import { compressedBatch } from './compressed-batch.ts';
 import type { EncodedRecord } from './encoded-record.ts';
+import { FailedWriteError, type Fate } from './failed-write.ts';
 import { IdleProducers, type ProducerIdentity } from './idle-producers.ts';
 import { KeyPlacer, type PlacedRecords } from './key-placer.ts';
 import { type TargetTopic, targetTopics } from './target-topics.ts';
@@ -78,13 +88,21 @@ type PartitionResponse = ProduceResponse['responses'][number]['partitionResponse
 const REQUEST_BYTES = 8 * 1024 * 1024;
 /** This is short, so that a write to a leader that was cut off from its followers soon moves to the next leader. */
 const REPLICATION_TIMEOUT_MS = 3000;
-/** Another replica takes over from a failed disk within this time. A disk or a memory limit that is full stays full. */
-const STORAGE_RETRY_MS = 2000;
 const TARGET_AGE_MAX_MS = 500;
 /** After a smaller write the input is probably idle, and its source may change the topic before the next record. */
 const STREAMING_RECORDS_MIN = 100;
 const ACKS_ALL = -1;
-const ERRORS_AFTER_APPEND = ['REQUEST_TIMED_OUT', 'NOT_ENOUGH_REPLICAS_AFTER_APPEND'];
+/** A leader may have appended a batch before it returns one of these. */
+const ERRORS_AFTER_APPEND = [
+  'REQUEST_TIMED_OUT',
+  'NOT_ENOUGH_REPLICAS_AFTER_APPEND',
+  'NOT_LEADER_OR_FOLLOWER',
+  'KAFKA_STORAGE_ERROR',
+  'NETWORK_EXCEPTION',
+  'UNKNOWN_SERVER_ERROR',
+];
+/** Ottla checks for space before it appends, and only the message tells that from another KAFKA_STORAGE_ERROR. */
+const NO_SPACE_REFUSAL = /^ENOSPC: (only|a fault)|memory limit/;
 const NO_IDENTITY: ProducerIdentity = { producerId: -1, producerEpoch: -1 };
 
 /** Writes records to a topic, and resolves with their positions in the order of the input. */
@@ -147,28 +165,22 @@ export class Producer {
   async #write(inputs: readonly TopicRecords[], planned: Queue[], budget: SliceBudget): Promise<void> {
     const { clock } = this.#session;
     let queues = planned;
-    const identity = this.#isIdempotent ? (this.#idle.take() ?? (await this.#newIdentity(inputs))) : NO_IDENTITY;
-    const write = { budget, identity, nowMs: clock.nowMs(), acknowledged: 0, inDoubt: new Set<Queue>() };
+    const inDoubt = new Set<Queue>();
+    let write: Write;
     try {
+      const identity = this.#isIdempotent ? (this.#idle.take() ?? (await this.#newIdentity(inputs))) : NO_IDENTITY;
+      write = { budget, identity, nowMs: clock.nowMs(), acknowledged: 0, inDoubt };
       while (queues.length > 0) {
         await this.#sendFirstBatches(queues, write);
         queues = queues.filter(({ batches }) => batches.length > 0);
         if (queues.length > 0 && budget.isSpent()) await budget.nextIteration();
       }
     } catch (error) {
-      if (!(error instanceof TestkitError) || write.acknowledged + write.inDoubt.size === 0) throw error;
-      const total = inputs.reduce((sum, { records }) => sum + records.length, 0);
-      const sentences = [error.message];
-      if (write.acknowledged > 0) sentences.push(`${write.acknowledged} of the ${total} records were written.`);
-      if (write.inDoubt.size > 0) sentences.push('Unacknowledged records may have been stored all the same.');
-      throw new TestkitError(error.code, sentences.join(' '), {
-        cause: error,
-        ...(error.kafkaError && { kafkaError: error.kafkaError }),
-      });
+      throw error instanceof TestkitError ? failedWrite(error, { inputs, queues, inDoubt }) : error;
     }
     if (write.acknowledged < STREAMING_RECORDS_MIN) this.#recent = null;
     // A failed write may still have requests in flight, so its ID is not reused.
-    if (this.#isIdempotent) this.#idle.release(identity);
+    if (this.#isIdempotent) this.#idle.release(write.identity);
   }
 
   /** Returns the topics as the next write sees them. */
@@ -252,21 +264,21 @@ export class Producer {
     }
     let attempts = 0;
     const { client, clock } = this.#session;
-    const storageDeadlineMs = clock.monotonicMs() + STORAGE_RETRY_MS;
+    let storageDeadlineMs: number | undefined;
     // An attempt returns the failure that must not be retried although its Kafka error is retriable.
     const final = await client.retrying(async () => {
       if (attempts++ > 0) await this.#findLeaders(queues);
       const leaderIds = new Set([...pending.keys()].map(({ leaderId }) => leaderId));
       const failures = (await Promise.all([...leaderIds].map((id) => this.#sendTo(id, pending, write)))).flat();
       if (failures.length === 0) return null;
-      const storage = failures.find(isStorageError);
+      const storage = failures.find(isStorageError) as TestkitError | undefined;
       if (storage !== undefined) {
-        for (const queue of pending.keys()) {
-          if (!leaderIds.delete(queue.leaderId)) continue;
-          const fault = (await client.insight?.fullDisk(queue.leaderId)) ?? null;
-          if (fault !== null) return partitionError(actionOn(queue), 'KAFKA_STORAGE_ERROR', fault);
-        }
-        if (clock.monotonicMs() > storageDeadlineMs) return storage;
+        storageDeadlineMs ??= clock.monotonicMs() + STORAGE_RETRY_MS;
+        const isLate = clock.monotonicMs() > storageDeadlineMs;
+        // Only a client inside a broker can check cheaply enough to do so at once.
+        const disks = isLate || client.insight?.home ? await fullDisks(client, storage) : null;
+        if (disks !== null) return new FullDiskError(storage, disks.sentences);
+        if (isLate) return storage;
       }
       throw failures.find((failure) => !isRetriable(failure)) ?? failures[0];
     });
@@ -314,8 +326,13 @@ export class Producer {
       partitionData: [...partitions].map(([index, queue]) => ({ index, records: pending.get(queue)! })),
     }));
     let response: ProduceResponse;
+    const wasCertain = new Set(queues.filter((queue) => !write.inDoubt.has(queue)));
     try {
-      const body = { acks: this.#acks, timeoutMs: REPLICATION_TIMEOUT_MS, topicData };
+      // The body is built only when a connection is ready for it.
+      const body = () => {
+        for (const queue of queues) write.inDoubt.add(queue);
+        return { acks: this.#acks, timeoutMs: REPLICATION_TIMEOUT_MS, topicData };
+      };
       const exchange = { request: produceRequest, response: produceResponse };
       // Version 13 identifies topics by id, which older brokers do not report.
       response = (await this.#session.client.send(leaderId, exchange, { versions: { min: 3, max: 12 }, body })).body;
@@ -329,7 +346,7 @@ export class Producer {
     );
     return queues.flatMap((queue) => {
       const result = results.get(`${queue.input.topic} ${queue.partition}`);
-      if (ERRORS_AFTER_APPEND.includes(errorName(result?.errorCode ?? 0))) write.inDoubt.add(queue);
+      if (wasCertain.has(queue) && result !== undefined && isRefusal(result)) write.inDoubt.delete(queue);
       if (result?.errorCode !== 0) return [failureOf(queue, result)];
       write.inDoubt.delete(queue);
       pending.delete(queue);
@@ -339,8 +356,28 @@ export class Producer {
   }
 }
 
-function isStorageError(failure: unknown): failure is TestkitError {
-  return failure instanceof TestkitError && failure.kafkaError === 'KAFKA_STORAGE_ERROR';
+/** Whether a failure shows that the leader has not appended the batch. */
+function isRefusal({ errorCode, errorMessage }: PartitionResponse): boolean {
+  return !ERRORS_AFTER_APPEND.includes(errorName(errorCode)) || NO_SPACE_REFUSAL.test(errorMessage ?? '');
+}
+
+/** The queues hold the batches that have not been acknowledged. Several inputs count as one list. */
+function failedWrite(
+  error: TestkitError,
+  { inputs, queues, inDoubt }: { inputs: readonly TopicRecords[]; queues: readonly Queue[]; inDoubt: Set<Queue> },
+): FailedWriteError {
+  const fates = new Map(inputs.map((input) => [input, input.records.map((): Fate => 'written')]));
+  for (const queue of queues) {
+    for (const [position, { indexes }] of queue.batches.entries()) {
+      const fate = position === 0 && inDoubt.has(queue) ? 'uncertain' : 'unwritten';
+      for (const index of indexes) fates.get(queue.input)![index] = fate;
+    }
+  }
+  const nameOf = (position: number, [input, ...others] = inputs): string =>
+    position < input!.records.length
+      ? (input!.nameOf ?? nameByIndex)(position)
+      : nameOf(position - input!.records.length, others);
+  return new FailedWriteError(error, [...fates.values()].flat(), (position) => nameOf(position));
 }
 
 function nameByIndex(index: number): string {

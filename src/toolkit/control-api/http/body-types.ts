@@ -1,4 +1,5 @@
 /** The bodies that exist only over HTTP. `npm run generate` reads them for the OpenAPI description. */
+import type { WriteOutcome } from '../../public/errors.ts';
 import type { RecordPosition } from '../../public/records.ts';
 import type { DecodedFields } from '../../public/schemas.ts';
 
@@ -10,6 +11,8 @@ export interface ErrorBody {
   message: string;
   /** The Kafka error that caused the failure, such as MESSAGE_TOO_LARGE. */
   kafkaError: string | null;
+  /** What a failed write or copy has stored. */
+  write?: WriteOutcome;
 }
 
 /** A record whose key and value are each text as a string, a JSON document as itself, or null. */

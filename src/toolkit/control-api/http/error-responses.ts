@@ -34,6 +34,6 @@ function statusOf(error: TestkitError): number {
   }
 }
 
-export function errorJson({ code, message, kafkaError }: TestkitError): string {
-  return JSON.stringify({ code, message, kafkaError });
+export function errorJson({ code, message, kafkaError, write }: TestkitError): string {
+  return JSON.stringify({ code, message, kafkaError, write });
 }

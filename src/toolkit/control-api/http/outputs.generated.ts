@@ -177,6 +177,31 @@ export const TYPES = {
       'openapi',
     ],
   },
+  RecordRange: {
+    type: 'object',
+    description:
+      "Consecutive records of a write's input: indexes in a call, lines or values of a command from 1, or offsets in a copy.",
+    properties: {
+      partition: { type: 'integer', description: 'The source partition of a copy.' },
+      first: { type: 'integer' },
+      last: {
+        anyOf: [{ type: 'integer' }, { type: 'null' }],
+        description: 'It is inclusive, and null stands for the end of the input.',
+      },
+    },
+    required: ['first', 'last'],
+  },
+  WriteOutcome: {
+    type: 'object',
+    description: 'What a failed write has stored. The records that are in neither list were written.',
+    properties: {
+      written: { type: 'integer', description: 'The number of records that the brokers have acknowledged.' },
+      uncertain: { type: 'integer', description: 'The number of further records that they may have stored.' },
+      uncertainRanges: { type: 'array', items: { $ref: '#/components/schemas/RecordRange' } },
+      unwrittenRanges: { type: 'array', items: { $ref: '#/components/schemas/RecordRange' } },
+    },
+    required: ['written', 'uncertain', 'uncertainRanges', 'unwrittenRanges'],
+  },
   Error: {
     type: 'object',
     description: 'The reason why a call failed.',
@@ -187,6 +212,7 @@ export const TYPES = {
         anyOf: [{ type: 'string' }, { type: 'null' }],
         description: 'The Kafka error that caused the failure, such as MESSAGE_TOO_LARGE.',
       },
+      write: { $ref: '#/components/schemas/WriteOutcome', description: 'What a failed write or copy has stored.' },
     },
     required: ['code', 'message', 'kafkaError'],
   },

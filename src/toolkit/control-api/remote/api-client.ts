@@ -1,6 +1,5 @@
 /** Calls the HTTP API of a cluster. It moves to the next address after a failure, unless that could repeat a change. */
 import { setMaxListeners } from 'node:events';
-import type { OttlaErrorCode } from '../../../base/ottla-error.ts';
 import { type Endpoint, formatEndpoint } from '../../../config/listeners.ts';
 import { TestkitError } from '../../public/errors.ts';
 import { API_ROOT, type ApiIndex } from '../http/routes.ts';
@@ -114,7 +113,7 @@ export class ApiClient {
   #decode<Result>({ address, login, tls }: HttpTarget, call: ApiCall<Result>, response: HttpResponse): Result {
     const { status, body } = response;
     const where = formatEndpoint(address);
-    let failure: { code: OttlaErrorCode; message: string; kafkaError: string | null };
+    let failure: Pick<TestkitError, 'code' | 'message' | 'kafkaError' | 'write'>;
     try {
       if (status >= 200 && status < 300) return call.decode(body);
       const decoded = call.decodeFailure?.(response) ?? null;
@@ -128,7 +127,7 @@ export class ApiClient {
       const message = `${where} is an HTTP server, but not an Ottla broker (status ${status}). Use the broker's Kafka port.`;
       throw new TestkitError('OTTLA_UNREACHABLE', message, { cause });
     }
-    const { code, message, kafkaError } = failure;
+    const { code, message, kafkaError, write } = failure;
     if (status === 401 && login === undefined && this.#options.tokens === undefined) {
       const orToken = message.includes('Bearer') ? ` For OAUTHBEARER, pass ${this.#hints.token}.` : '';
       throw new TestkitError(code, `${where} requires a login. Pass ${this.#hints.login}.${orToken}`);
@@ -136,7 +135,7 @@ export class ApiClient {
     if (status === 400 && code === 'OTTLA_NOT_ENABLED' && tls === undefined) {
       throw new TestkitError('OTTLA_UNREACHABLE', `${where} uses TLS. Pass ${this.#hints.tls}.`);
     }
-    throw new TestkitError(code, message, kafkaError === null ? {} : { kafkaError });
+    throw new TestkitError(code, message, { write, ...(kafkaError !== null && { kafkaError }) });
   }
 }
 
