@@ -43,6 +43,7 @@ export class KeyPlacer {
   /** Each includes the shallower ones, because a deeper sample can reach its limit before the newest records. */
   readonly #samples = new Map<Depth, Places>();
   #hasReadAll = false;
+  #tracksKeys: boolean | undefined;
 
   constructor(session: ClientSession, evident?: Partitioner | null) {
     this.#session = session;
@@ -62,8 +63,15 @@ export class KeyPlacer {
       const deep = await this.#sample(topic, 'deep');
       if (tombstones.some(({ key }) => !isValue(deep.get(textOf(key!))))) await this.#sample(topic, 'deepest');
     }
-    const hasPlaces = (this.#samples.get('deep')?.size ?? 0) > 0;
-    if (!hasPlaces && tombstones.length === 0) return { records, partitioner };
+    const places = this.#samples.get('deep');
+    if (places === undefined) return { records, partitioner };
+
+    // Most long inputs have only values, for a topic whose keys are all where the partitioner puts them.
+    this.#tracksKeys ??= [...places].some(
+      ([text, { partition }]) => partitionOf(Buffer.from(text, 'latin1'), partitionCount, partitioner) !== partition,
+    );
+    this.#tracksKeys ||= tombstones.length > 0 || records.some((record) => record.key !== null && !isHashed(record));
+    if (!this.#tracksKeys) return { records, partitioner };
     const steps = this.#withExceptions(records, { partitioner, partitionCount, hasTombstones: tombstones.length > 0 });
     return { records: await runTimeSliced(steps, timeSlices(this.#session)), partitioner };
   }
