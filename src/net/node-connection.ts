@@ -375,7 +375,7 @@ export class NodeConnection implements NodeClient {
       request.reject(this.#unavailable('the request timed out'));
       return;
     }
-    request.reject(this.#unavailable('the request timed out'));
+    request.reject(this.#unavailable('the request timed out', { isRequestTimeout: true }));
     this.#failed('a request on this connection timed out');
   }
 
@@ -408,13 +408,10 @@ export class NodeConnection implements NodeClient {
     for (const { reject } of waiters) reject(error);
   }
 
-  #unavailable(
-    reason: string,
-    { isRefused = false, isConnectTimeout = false }: Partial<Unavailability> = {},
-  ): NodeUnavailableError {
+  #unavailable(reason: string, cause: Partial<Unavailability> = {}): NodeUnavailableError {
     return new NodeUnavailableError(`no response from ${this.#address}: ${reason}`, {
-      isRefused,
-      isConnectTimeout,
+      isRefused: false,
+      ...cause,
       reason,
     });
   }

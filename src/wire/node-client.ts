@@ -56,6 +56,7 @@ export interface NodeClient {
 export interface Unavailability {
   readonly isRefused: boolean;
   readonly isConnectTimeout?: boolean;
+  readonly isRequestTimeout?: boolean;
   readonly reason?: string;
 }
 
@@ -66,13 +67,19 @@ export class NodeUnavailableError extends Error {
   readonly isRefused: boolean;
   /** Whether the connection was not ready for requests within the request timeout. */
   readonly isConnectTimeout: boolean;
+  /** Whether the request was sent, and its response did not arrive in time. */
+  readonly isRequestTimeout: boolean;
   /** What went wrong, for a caller that names the node itself. Defaults to the message. */
   readonly reason: string;
 
-  constructor(message: string, { isRefused, isConnectTimeout = false, reason = message }: Unavailability) {
+  constructor(
+    message: string,
+    { isRefused, isConnectTimeout = false, isRequestTimeout = false, reason = message }: Unavailability,
+  ) {
     super(message);
     this.isRefused = isRefused;
     this.isConnectTimeout = isConnectTimeout;
+    this.isRequestTimeout = isRequestTimeout;
     this.reason = reason;
   }
 }

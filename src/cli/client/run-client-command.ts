@@ -20,6 +20,7 @@ import { VERIFICATION_SETTING } from './client-tls.ts';
 import type { AdvisedClient } from './connection-advice.ts';
 import { connectionFlags } from './connection-flags.ts';
 import type { Context, KafkaOperation } from './context.ts';
+import { warnOfFullDisks } from './disk-warning.ts';
 import { exitCodeOf, INCOMPATIBLE_EXIT_CODE, IncompatibleSchemaError, NegativeResultError } from './exit-codes.ts';
 import { httpBackend } from './http-backend.ts';
 import { httpGroupInsight } from './http-group-insight.ts';
@@ -61,6 +62,7 @@ export async function runClientCommand(command: ClientCommand, streams: Standard
       properties,
       clientId: command.clientId,
       onFatal: (error) => ended.abort(error),
+      onSlow: () => void warnOfFullDisks({ bootstrap, properties, output, session }),
     });
     const waits = { clock: systemClock, timer: systemTimer, signal: ended.signal };
     // The HTTP API is normally on only on loopback, and a remote broker is more likely to be Apache Kafka.

@@ -24,9 +24,12 @@ export interface SocketBrokersOptions {
   readonly requestTimeoutMs?: number;
   /** Called with a failure that retries cannot fix. */
   readonly onFatal: (error: TestkitError) => void;
+  /** Called for the first request that takes unusually long. */
+  readonly onSlow?: () => void;
 }
 
 const CONNECT_TIMEOUT_MS = 10_000;
+const SLOW_REQUEST_MS = 3000;
 
 export class SocketBrokers implements Brokers {
   readonly #options: SocketBrokersOptions;
@@ -41,10 +44,12 @@ export class SocketBrokers implements Brokers {
   /** When each address that has not responded since then failed last. */
   readonly #failedAtMs = new Map<string, number>();
   #advertisedCheck: Promise<TestkitError | null> | null = null;
+  #onSlow: (() => void) | undefined;
   #isClosed = false;
 
   constructor(options: SocketBrokersOptions) {
     this.#options = options;
+    this.#onSlow = options.onSlow;
     const { clientId, properties } = options;
     const secured = clientSockets({
       properties,
@@ -91,6 +96,7 @@ export class SocketBrokers implements Brokers {
     return {
       send: async (exchange, options) => {
         const key = formatEndpoint(address);
+        const slow = this.#onSlow && systemTimer.schedule(SLOW_REQUEST_MS, () => this.#reportSlow());
         try {
           const connection = this.#probes.configured(address);
           const timeoutMs = this.#options.requestTimeoutMs ?? REQUEST_TIMEOUT_MS;
@@ -110,9 +116,16 @@ export class SocketBrokers implements Brokers {
           const problem = await diagnose(error);
           if (problem !== null) this.#options.onFatal(problem);
           throw problem ?? error;
+        } finally {
+          slow?.cancel();
         }
       },
     };
+  }
+
+  #reportSlow(): void {
+    this.#onSlow?.();
+    this.#onSlow = undefined;
   }
 
   async #bootstrapFailed(address: Endpoint, error: NodeUnavailableError): Promise<TestkitError | null> {

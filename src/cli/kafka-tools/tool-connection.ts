@@ -15,6 +15,7 @@ import { TestkitError } from '../../toolkit/public/errors.ts';
 import { loadClientProperties } from '../client/client-properties.ts';
 import { type ClientSettings, readClientSettings } from '../client/client-settings.ts';
 import type { Context, KafkaOperation } from '../client/context.ts';
+import { warnOfFullDisks } from '../client/disk-warning.ts';
 import { addresses } from '../client/flag-values.ts';
 import type { Output } from '../client/output.ts';
 import { SocketBrokers } from '../client/socket-brokers.ts';
@@ -102,6 +103,7 @@ export async function connect(
     bootstrap,
     properties,
     clientId: settings.get('client.id') || (isLookup ? LOOKUP_CLIENT_ID : clientId),
+    onSlow: () => void (usesControllers || warnOfFullDisks({ bootstrap, properties, output, session })),
     onFatal(error) {
       // Other TLS failures may pass, because a port mapping resets connections until the broker listens.
       const isUntrusted = /certificate/i.test(String(error.cause));

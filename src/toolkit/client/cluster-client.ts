@@ -61,6 +61,8 @@ interface ClusterClientOptions extends Waits {
   readonly retryMs?: number;
   /** Replaces `retryMs` for a caller that has a deadline. It returns the time that a call has from now on. */
   readonly remainingMs?: () => number;
+  /** The time of a caller that repeats its calls itself. Like `remainingMs`, it shortens the timeout of requests. */
+  readonly pollingMs?: number;
   /** Receives the last failure of a call that is still retried after the usual time, or despite a full disk. */
   readonly onOutage?: (failure: TestkitError) => void;
 }
@@ -201,7 +203,7 @@ export class ClusterClient {
       ...this.#options,
       timeoutMs: timeoutMs ?? remainingMs?.(),
       onOutage: timeoutMs === undefined ? onOutage : undefined,
-      findFullDisks: (failure) => fullDisks(this, failure),
+      findFullDisks: () => fullDisks(this),
     });
   }
 
@@ -210,10 +212,10 @@ export class ClusterClient {
     exchange: Exchange<Req, Res>,
     options: SendOptions<Req>,
   ): Promise<Answer<Res>> {
-    const { signal, clientId, remainingMs } = this.#options;
+    const { signal, clientId, remainingMs, pollingMs = Number.POSITIVE_INFINITY } = this.#options;
     signal.throwIfAborted();
     // A broker that does not respond may take half of a caller's time, which leaves the rest for its successor.
-    const timeoutMs = Math.max(REQUEST_TIMEOUT_MIN_MS, Math.ceil((remainingMs?.() ?? Number.POSITIVE_INFINITY) / 2));
+    const timeoutMs = Math.max(REQUEST_TIMEOUT_MIN_MS, Math.ceil((remainingMs?.() ?? pollingMs) / 2));
     const sent = { ...(timeoutMs < REQUEST_TIMEOUT_MS && { timeoutMs }), ...options, ...(clientId && { clientId }) };
     try {
       return await unlessAborted(sender.send(exchange, sent), signal);

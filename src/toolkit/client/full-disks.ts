@@ -2,7 +2,7 @@
 
 import { counted } from '../../base/phrases.ts';
 import { CLUSTER_RESOURCE_NAME } from '../../security/authorization/acl-types.ts';
-import type { Answer, SendOptions } from '../../wire/node-client.ts';
+import { type Answer, NodeUnavailableError, type SendOptions } from '../../wire/node-client.ts';
 import { describeLogDirsRequest, describeLogDirsResponse } from '../../wire/schema/describe-log-dirs.ts';
 import type { TestkitError } from '../public/errors.ts';
 import { nullIfFailed } from './batches.ts';
@@ -12,8 +12,8 @@ import { isStorageError } from './request-errors.ts';
 export interface FullDisks {
   /** They name the disks and the way out. */
   readonly sentences: string;
-  /** Whether the failure lasts until there is space. Otherwise, another broker may take over. */
-  readonly areCause: boolean;
+  /** Whether every broker has a full disk, so that no other can take over. */
+  readonly areAll: boolean;
 }
 
 /** The part of `ClusterClient` that this file uses. That class imports this file. */
@@ -40,14 +40,19 @@ export function mayBeDueToDisk(failure: TestkitError): boolean {
   return isStorageError(failure) || INDIRECT_ERRORS.includes(failure.kafkaError ?? '');
 }
 
+/** A broker holds a request that has no timeout of its own for longer than the client waits. */
+export function hasTimedOut({ cause }: TestkitError): boolean {
+  return cause instanceof NodeUnavailableError && cause.isRequestTimeout;
+}
+
 /** Returns null if no disk is known to be full. */
-export async function fullDisks(client: Client, failure: TestkitError): Promise<FullDisks | null> {
+export async function fullDisks(client: Client): Promise<FullDisks | null> {
   const lookups = client.forLookups();
   const brokers = (await lookups.metadata([]).catch(nullIfFailed))?.brokers ?? [];
   const found = await Promise.all(brokers.map(({ nodeId }) => fullDisk(lookups, nodeId).catch(nullIfFailed)));
   const full = found.filter((each) => each !== null);
   if (full.length === 0) return null;
-  return { sentences: full.join(' '), areCause: isStorageError(failure) || full.length === found.length };
+  return { sentences: full.join(' '), areAll: full.length === found.length };
 }
 
 async function fullDisk(client: Client, nodeId: number): Promise<string | null> {

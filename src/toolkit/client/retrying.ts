@@ -3,8 +3,8 @@
 import { pause, type Waits } from '../../base/abortable-waits.ts';
 import type { Clock } from '../../base/clock.ts';
 import type { TestkitError } from '../public/errors.ts';
-import { type FullDisks, mayBeDueToDisk } from './full-disks.ts';
-import { FullDiskError, isRetriable } from './request-errors.ts';
+import { type FullDisks, hasTimedOut, mayBeDueToDisk } from './full-disks.ts';
+import { FullDiskError, isRetriable, isStorageError } from './request-errors.ts';
 import { REQUEST_TIMEOUT_MS, RETRY_MS, STORAGE_RETRY_MS } from './retry-times.ts';
 
 interface Retries extends Waits {
@@ -14,7 +14,7 @@ interface Retries extends Waits {
   /** A caller's own limit starts now, and replaces `retryMs`. */
   readonly timeoutMs: number | undefined;
   readonly onOutage?: ((failure: TestkitError) => void) | undefined;
-  findFullDisks(failure: TestkitError): Promise<FullDisks | null>;
+  findFullDisks(): Promise<FullDisks | null>;
 }
 
 const BACKOFF_MIN_MS = 2;
@@ -46,11 +46,14 @@ export async function retrying<T>(attempt: () => Promise<T>, retries: Retries): 
     failedAtMs = nowMs;
     const leftMs = timeoutMs === undefined ? retryMs - retriedMs : startMs + timeoutMs - nowMs;
 
-    if (mayBeDueToDisk(failure) && nowMs - startMs >= STORAGE_RETRY_MS) {
-      if (disks === undefined) disks = await retries.findFullDisks(failure);
+    const isStorage = isStorageError(failure);
+    // After a timeout, the lookup may be slow too, so a caller with a deadline does without it.
+    const isSuspect = mayBeDueToDisk(failure) || (timeoutMs === undefined && hasTimedOut(failure));
+    if (isSuspect && (isStorage ? retriedMs : nowMs - startMs) > STORAGE_RETRY_MS) {
+      if (disks === undefined) disks = await retries.findFullDisks();
       if (disks !== null) failure = new FullDiskError(failure, disks.sentences);
     }
-    const needsSpace = failure instanceof FullDiskError && disks?.areCause === true;
+    const needsSpace = failure instanceof FullDiskError && (isStorage || disks?.areAll === true);
     if (leftMs < backoffMs || (needsSpace && !waitsForSpace)) throw failure;
     if (needsSpace || retriedMs >= RETRY_MS) {
       onOutage?.(failure);

@@ -1,5 +1,6 @@
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { sleep } from '../../../src/base/sleep.ts';
+import { pollUntil } from '../../../src/toolkit/client/admin/polling.ts';
 import { changeTopic } from '../../../src/toolkit/client/admin/topics.ts';
 import { ClusterClient } from '../../../src/toolkit/client/cluster-client.ts';
 import { TestkitError } from '../../../src/toolkit/public/errors.ts';
@@ -26,7 +27,7 @@ function start(options = {}, senders = []) {
       if (!isUp) throw new TestkitError('OTTLA_UNREACHABLE', 'the request timed out');
       return 'done';
     };
-  return { time, client, outage };
+  return { time, waits, client, outage };
 }
 
 describe('the time for retries', () => {
@@ -67,6 +68,40 @@ it.each([
   const send = vi.fn(async () => ({ body: { brokers: [] } }));
   await start({ remainingMs: () => remainingMs }, [{ send }]).client.metadata([]);
   expect(send.mock.calls[0][1].timeoutMs).toBe(timeoutMs);
+});
+
+it('checks a condition again soon after a check that waited for an unresponsive broker', async () => {
+  const { waits, outage } = start();
+  const attempt = outage(1, 20_000);
+  const check = () => attempt().then(() => null);
+  await expect(pollUntil(waits, { goal: 'leaders', timeoutMs: 30_000, check })).resolves.toBeUndefined();
+});
+
+describe('a request that a broker with a full disk holds until it times out', () => {
+  const held = (usableBytes: number[]) => {
+    const at = ({ nodeId }) => ({
+      send: async () => ({
+        body: { results: [{ logDir: '/data', totalBytes: 1e9, usableBytes: usableBytes[nodeId] }] },
+      }),
+    });
+    const any = { send: async () => ({ body: { brokers: usableBytes.map((_, nodeId) => ({ nodeId })) } }) };
+    const { time, client } = start({ brokers: { bootstrap: () => [any], at } });
+    const cause = new NodeUnavailableError('timed out', { isRefused: false, isRequestTimeout: true });
+    const attempt = vi.fn(async () => {
+      await sleep(time, 30_000);
+      throw new TestkitError('OTTLA_UNREACHABLE', 'the request timed out', { cause });
+    });
+    return { attempt, result: client.retrying(attempt) };
+  };
+
+  it.each([
+    [1, [0]],
+    [2, [0, 5e8]],
+  ])('names the disk after %i attempts if the brokers have %j bytes free', async (attempts, usableBytes) => {
+    const { attempt, result } = held(usableBytes);
+    await expect(result).rejects.toThrow('timed out. The disk of broker 0 is full: /data has 0 bytes free.');
+    expect(attempt).toHaveBeenCalledTimes(attempts);
+  });
 });
 
 describe('a topic that exists at the second bootstrap broker', () => {

@@ -7,6 +7,7 @@ import type { ClientSession } from '../client-session.ts';
 import type { ClusterClient } from '../cluster-client.ts';
 import { awaitRecords } from '../records/read-topic.ts';
 import { requestError } from '../request-errors.ts';
+import { RETRY_MS } from '../retry-times.ts';
 import { assertTopicName } from '../topic-names.ts';
 import { defaultWaitMs } from '../wait-timeouts.ts';
 import { warnOfDeletedUnread } from './deleted-unread.ts';
@@ -53,7 +54,7 @@ const SHARE_WORDS = {
 export async function waitFor(session: ClientSession, input: WaitCondition): Promise<null> {
   const { timeoutMs = defaultWaitMs(session) } = input;
   const { topic, filter, atLeast = filter === undefined ? 0 : 1 }: Fields = input;
-  const condition = conditionOf(session.client, input);
+  const condition = conditionOf(session.client.with({ pollingMs: Math.max(timeoutMs, RETRY_MS) }), input);
   if (topic === undefined || atLeast === 0) await pollUntil(session, { ...condition, timeoutMs });
   else {
     // Reading needs the leader of every partition, so this also waits for `leaders`.

@@ -7,6 +7,8 @@ import { isRetriable } from '../request-errors.ts';
 
 const INTERVAL_MIN_MS = 2;
 const INTERVAL_MAX_MS = 50;
+/** A check that takes longer has waited for a broker, and has not used the CPU. */
+const PAUSE_MAX_MS = 1000;
 /** The first check may outlast a short timeout by this much, so that a timeout of 0 checks the condition once. */
 const FIRST_CHECK_GRACE_MS = 10_000;
 
@@ -68,7 +70,8 @@ export async function pollUntil(session: ClientSession, { goal, timeoutMs, check
       expiry.cancel();
       const nowMs = clock.monotonicMs();
       // Pausing for as long as the check took leaves at least half of the CPU time to the application under test.
-      await pause(session, Math.max(0, Math.min(Math.max(intervalMs, nowMs - startMs), deadlineMs - nowMs)));
+      const pauseMs = Math.max(intervalMs, Math.min(nowMs - startMs, PAUSE_MAX_MS));
+      await pause(session, Math.max(0, Math.min(pauseMs, deadlineMs - nowMs)));
       const remainingMs = deadlineMs - clock.monotonicMs();
       if (remainingMs <= 0) throw timeoutError();
       expiry = expireAfter(remainingMs);

@@ -128,7 +128,7 @@ export async function createTopic(session: ClientSession, input: Input<'createTo
 
   await awaitLeaders(session, {
     subject: `the new topic ${quoted(name)}`,
-    check: () => leadersProblem(client, name, response.topics[0]?.topicId ?? ZERO_UUID),
+    check: (polling) => leadersProblem(polling, name, response.topics[0]?.topicId ?? ZERO_UUID),
   });
   return describeTopic(session, { topic: name });
 }
@@ -136,9 +136,10 @@ export async function createTopic(session: ClientSession, input: Input<'createTo
 /** The controller creates partitions although a broker has no space for their logs. */
 async function awaitLeaders(
   session: ClientSession,
-  { subject, check }: { subject: string; check: Poll['check'] },
+  { subject, check: checkWith }: { subject: string; check(client: ClusterClient): ReturnType<Poll['check']> },
 ): Promise<void> {
-  const client = session.client.with({ retryMs: RETRY_MS });
+  const client = session.client.with({ retryMs: RETRY_MS, pollingMs: PROPAGATION_TIMEOUT_MS });
+  const check = () => checkWith(client);
   let fullDisk: FullDiskError | undefined;
   await pollUntil(session, {
     goal: `the leaders of ${subject}`,
@@ -153,7 +154,11 @@ async function awaitLeaders(
       }
     },
   });
-  if (fullDisk) throw new FullDiskError(fullDisk, `The change has been made, and clients can then use ${subject}.`);
+  if (fullDisk)
+    throw new FullDiskError(
+      fullDisk,
+      `The change has been made, so clients can use ${subject} as soon as there is space.`,
+    );
 }
 
 /** The broker decides which settings exist, because Apache Kafka may have some that Ottla does not know. */
@@ -194,7 +199,7 @@ export async function addPartitions(session: ClientSession, input: Input<'addPar
   });
   await awaitLeaders(session, {
     subject: `the new partitions of topic ${quoted(name)}`,
-    check: () => leadersProblem(client, name, topic.topicId, current),
+    check: (polling) => leadersProblem(polling, name, topic.topicId, current),
   });
   return describeTopic(session, { topic: name });
 }
@@ -219,7 +224,7 @@ export async function deleteTopic(session: ClientSession, { topic: name }: Input
   await pollUntil(session, {
     goal: `the deletion of topic ${quoted(name)}`,
     timeoutMs: PROPAGATION_TIMEOUT_MS,
-    check: () => deletionProblem(client, topic),
+    check: () => deletionProblem(client.with({ pollingMs: PROPAGATION_TIMEOUT_MS }), topic),
   });
   return null;
 }

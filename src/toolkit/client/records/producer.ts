@@ -276,7 +276,7 @@ export class Producer {
         storageDeadlineMs ??= clock.monotonicMs() + STORAGE_RETRY_MS;
         const isLate = clock.monotonicMs() > storageDeadlineMs;
         // Only a client inside a broker can check cheaply enough to do so at once.
-        const disks = isLate || client.insight?.home ? await fullDisks(client, storage) : null;
+        const disks = isLate || client.insight?.home ? await fullDisks(client) : null;
         if (disks !== null) return new FullDiskError(storage, disks.sentences);
         if (isLate) return storage;
       }

@@ -9,7 +9,8 @@ import { TestkitError } from '../../public/errors.ts';
 import { createTopic } from '../admin/topics.ts';
 import type { ClientSession } from '../client-session.ts';
 import type { TopicMetadata } from '../cluster-client.ts';
-import { assertSuccess } from '../request-errors.ts';
+import { fullDisks } from '../full-disks.ts';
+import { assertSuccess, FullDiskError, requestError } from '../request-errors.ts';
 import type { RecordField } from '../schemas/schema-ids.ts';
 import { assertTopicName } from '../topic-names.ts';
 
@@ -128,7 +129,7 @@ export async function createTarget(
 
 async function existingTopics(session: ClientSession, names: readonly string[]) {
   const { client, clock } = session;
-  const deadlineMs = clock.monotonicMs() + CREATION_TIMEOUT_MS;
+  let deadlineMs: number | undefined;
   for (;;) {
     const { topics, brokers } = await client.retrying(() => client.metadata(names, { create: true }));
     const missing = topics.find((topic) => topic.errorCode !== 0);
@@ -138,9 +139,12 @@ async function existingTopics(session: ClientSession, names: readonly string[]) 
       assertSuccess(`write to topic ${quoted(name)}`, missing);
     }
     const isOff = await isAutoCreationOff(session, brokers[0]?.nodeId);
-    if (isOff || clock.monotonicMs() >= deadlineMs) {
-      const cause = isOff ? `${AUTO_CREATE} is false` : 'The broker did not create it automatically';
-      throw await notCreated(session, name, cause);
+    if (isOff) throw await notCreated(session, name, `${AUTO_CREATE} is false`);
+    deadlineMs ??= clock.monotonicMs() + CREATION_TIMEOUT_MS;
+    if (clock.monotonicMs() >= deadlineMs) {
+      const disks = await fullDisks(client);
+      if (disks === null) throw await notCreated(session, name, 'The broker did not create it automatically');
+      throw new FullDiskError(requestError(`create topic ${quoted(name)}`, 'REQUEST_TIMED_OUT'), disks.sentences);
     }
     await pause(session, CREATION_POLL_MS);
   }

@@ -4,6 +4,15 @@ import { clientCli, outputOf } from '../../../support/clients/client-cli.ts';
 import { startTestkit } from '../../../support/clusters/front-ends.ts';
 import { until } from '../../../support/until.ts';
 
+it('names the fault that has filled the disk, when a change fails for it', async () => {
+  const kafka = await startTestkit('broker', { topics: [{ name: 'lines' }] });
+  await kafka.produce('lines', [{ value: 'a' }]);
+  await kafka.fault({ api: 'DeleteRecords', error: 'KAFKA_STORAGE_ERROR', times: 'always' });
+  const full = await kafka.fault({ disk: 'full' });
+  const { stderr } = await clientCli('--bootstrap', kafka.bootstrapServers)('topics empty lines');
+  expect(stderr).toContain(`KAFKA_STORAGE_ERROR. Fault ${full.id} has filled the disk of broker 1.`);
+});
+
 it('writes and reads each record once, although the only broker that the commands were given is killed', async () => {
   const kafka = await startTestkit('cluster', { topics: [{ name: 'lines', partitions: 3, replicas: 3 }] });
   const { brokers } = await kafka.describeCluster();
