@@ -64,17 +64,19 @@ export class SocketBrokers implements Brokers {
   }
 
   /**
-   * The address that responded last comes first, so that a broker that is down does not delay every request. The other
-   * brokers of the cluster replace those that have failed, so that a command outlives the broker that the user named.
+   * The address that responded last comes first, and those that have failed come last, so that a broker that is down does
+   * not delay every request. After a failure, one more broker of the cluster is tried, so that a command outlives the
+   * broker that the user named.
    */
   bootstrap(known: Iterable<Endpoint> = []): readonly Sender[] {
     let addresses = this.#options.bootstrap;
     if (this.#responding !== null) {
-      const usual = distinct([this.#responding, ...addresses]);
       const failedAtMs = (address: Endpoint): number => this.#failedAtMs.get(formatEndpoint(address)) ?? 0;
-      addresses = distinct([...usual, ...known])
-        .sort((a, b) => failedAtMs(a) - failedAtMs(b))
-        .slice(0, usual.length);
+      const byFailure = (a: Endpoint, b: Endpoint): number => failedAtMs(a) - failedAtMs(b);
+      const usual = distinct([this.#responding, ...addresses]);
+      const hasFailure = usual.some((address) => failedAtMs(address) > 0);
+      const others = hasFailure ? distinct([...usual, ...known]).slice(usual.length) : [];
+      addresses = [...usual, ...others.sort(byFailure).slice(0, 1)].sort(byFailure);
     }
     return addresses.map((address) => this.#sender(address, (error) => this.#bootstrapFailed(address, error)));
   }

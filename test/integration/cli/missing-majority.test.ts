@@ -14,9 +14,9 @@ const survivor = brokers.find(({ nodeId }) => nodeId !== activeController)!;
 // The addresses of the stopped brokers come last, so their errors are the last ones.
 const address = [...new Set([survivor, ...brokers])].map(({ host, port }) => `${host}:${port}`).join(',');
 
-async function tool(line: string) {
+async function tool(line: string, bootstrap = address) {
   const [stdin, stdout, stderr] = [new PassThrough(), new PassThrough(), new PassThrough()];
-  const args = [...line.split(' '), '--bootstrap-server', address];
+  const args = [...line.split(' '), '--bootstrap-server', bootstrap];
   const exitCode = await runTool(args, { stdin, stdout, stderr }, async () => 1);
   return {
     exitCode,
@@ -29,10 +29,11 @@ test('commands show what the live broker knows, and name the missing majority', 
   expect(await tool('kafka-topics --describe')).toMatchObject({ exitCode: 0, stderr: '' });
   await cluster.kill(activeController!);
   await cluster.kill(brokers.find(({ nodeId }) => ![activeController, survivor.nodeId].includes(nodeId))!.nodeId);
-  const [described, own, groups] = await Promise.all([
+  const [described, own, groups, alone] = await Promise.all([
     tool('kafka-topics --describe --topic orders'),
     clientCli('-b', address)('topics describe orders --json'),
     tool('kafka-consumer-groups --list --timeout 2000'),
+    tool('kafka-topics --describe --topic orders', address.split(',')[0]),
   ]);
   expect(described).toMatchObject({ exitCode: 0, stderr: expect.stringContaining(MAJORITY) });
   expect(described.stdout.match(/\tPartition: /g)).toHaveLength(3);
@@ -40,5 +41,6 @@ test('commands show what the live broker knows, and name the missing majority', 
   expect(JSON.parse(own.stdout).partitions.map(({ endOffset }) => endOffset)).toEqual(
     partitions.map(({ leader }) => (leader === survivor.nodeId ? 0 : null)),
   );
+  expect(alone).toMatchObject({ exitCode: 0, stderr: expect.stringContaining(MAJORITY) });
   expect(groups.stderr).toContain(MAJORITY);
 });
