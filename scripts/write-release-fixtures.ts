@@ -5,8 +5,8 @@
  *
  * It saves the data directories of one broker and of three, after a clean stop and, with logins and ACLs, after a kill.
  * It does the same, without logins, for two and three brokers that met at the ZooKeeper stand-in. It also saves a
- * directory with schemas and Kerberos keys, one whose `_schemas` the registry service wrote, one with saved records, a
- * schema export, and snapshots with and without schemas.
+ * directory with schemas and Kerberos keys, one whose `_schemas` the registry service wrote, one with saved records, one
+ * with log boundaries, a schema export, and snapshots with and without schemas.
  */
 import { deepStrictEqual, strictEqual } from 'node:assert';
 import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
@@ -14,6 +14,7 @@ import { join, resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { ADMIN, writeAccessRules, writeShareState, writeStreamsGroup } from '../test/release/access-and-shares.ts';
 import { packDirectory } from '../test/release/archive.ts';
+import { writeBoundaries } from '../test/release/boundaries.ts';
 import { CliProcess, cliOf, eventually, shiftedClock } from '../test/release/cli-process.ts';
 import { ClusterClient } from '../test/release/cluster-client.ts';
 import { exportedSnapshotOf } from '../test/release/exported-snapshot.ts';
@@ -113,6 +114,7 @@ async function main([checkout, release]: readonly string[]): Promise<string | nu
     'registry-service.json': () =>
       writeServiceSchemas(resolve(checkout), join(folder, 'registry-service.br'), WRITTEN_AT_MS),
     'saved-records.json': () => writeSavedRecords(resolve(checkout), join(folder, 'saved-records.br'), WRITTEN_AT_MS),
+    'boundaries.json': () => writeBoundaries(resolve(checkout), join(folder, 'boundaries.br'), WRITTEN_AT_MS),
     'schema-snapshot.json': () => schemaSnapshotOf(resolve(checkout)),
     'schema-export.txt': () => schemaExportOf(resolve(checkout)),
     'snapshot.json': () => exportedSnapshotOf(resolve(checkout)),

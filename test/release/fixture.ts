@@ -7,7 +7,7 @@
  *
  *     OTTLA_TEST_PACKAGE=<built checkout> npx vitest run test/release
  */
-import { readdirSync } from 'node:fs';
+import { existsSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { repositoryPath } from '../support/processes.ts';
 import { ADMIN } from './access-and-shares.ts';
@@ -44,6 +44,9 @@ export const releasesSince1da28da8 = releasesSince35aa0e6.filter((name) => name 
 
 /** These releases also have saved records. */
 export const releasesSinceA57bb463 = releasesSince1da28da8.filter((name) => name !== '1da28da8' && name !== '97fd4e46');
+
+/** These releases also have `ottla-boundaries.json`. */
+export const releasesSince5ebe8015 = releases.filter((name) => existsSync(join(releasesPath, name, 'boundaries.br')));
 
 export interface FixtureKind {
   readonly name: string;

@@ -1,2 +1,2 @@
 /** The commit whose manual must run on the working tree, and with which the benchmarks compare. */
-export const LAST_RELEASE = '7fdf282a';
+export const LAST_RELEASE = '5ebe8015';

@@ -14,9 +14,7 @@ interface Upgrade {
 }
 
 /** The examples that an upgrade step changes. */
-const UPGRADES: readonly Upgrade[] = [
-  { path: 'examples/go-franz/go.mod', before: 'go 1.26.0', after: 'go 1.27.0', step: 'go mod tidy' },
-];
+const UPGRADES: readonly Upgrade[] = [];
 
 /** Returns a folder with the files of the last release. It is removed after the tests of the file. */
 export async function checkOutLastRelease(): Promise<string> {
