@@ -4,7 +4,7 @@
 
 import { createHash } from 'node:crypto';
 import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { cachePath, repositoryPath, run, runOrThrow } from './processes.ts';
 
@@ -187,6 +187,18 @@ export const JAVA_REQUIREMENTS = [
   { what: 'java', command: 'javac', args: ['-version'] },
   { what: 'maven', command: 'mvn', args: ['-v'] },
 ];
+
+/** Compiles a program of one file against Apache Kafka's jars. Its tools are the command that runs it. */
+export async function prepareJavaProgram(source: string, heap: string): Promise<Toolchain<[string, ...string[]]>> {
+  const what = await firstMissing(JAVA_REQUIREMENTS);
+  if (what !== null) return { kind: 'missing', what };
+  const classPath = await downloadJars('kafka-jars', 'pom.xml');
+  const name = basename(source, '.java');
+  const classes = await cached(name, [readFileSync(source, 'utf8')], async (path) => {
+    await runOrThrow('javac', [...JAVA_LINT, '-d', path, '-cp', classPath, source]);
+  });
+  return { kind: 'ready', tools: ['java', ...javaArguments({ classPath }, heap, name, [], `${classes}:`)] };
+}
 
 /** Apache Kafka 4.4.0, the reference, with the tool host and our programs compiled against it. */
 export async function prepareJava(): Promise<Toolchain<JavaToolchain>> {

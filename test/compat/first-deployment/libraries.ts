@@ -2,20 +2,9 @@
 // `ADDRESS TOPIC RETRIES STEP...`. A call that fails is repeated up to RETRIES times, 250 ms apart. At the program's end, the process
 // prints the topic, a tab, and `ok` or `STEP: ERROR`. Clients have their default settings, but may auto-create topics.
 
-import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { repositoryPath, runOrThrow, startProcess } from '../../support/processes.ts';
-import {
-  cached,
-  downloadJars,
-  firstMissing,
-  JAVA_LINT,
-  JAVA_REQUIREMENTS,
-  javaArguments,
-  prepareGo,
-  preparePython,
-  type Toolchain,
-} from '../../support/toolchain.ts';
+import { repositoryPath, startProcess } from '../../support/processes.ts';
+import { prepareGo, prepareJavaProgram, preparePython, type Toolchain } from '../../support/toolchain.ts';
 import type { Form } from './scenarios.ts';
 
 export const LIBRARIES = ['kafkajs', 'platformatic', 'librdkafka', 'aiokafka', 'java', 'kafka-go', 'sarama'] as const;
@@ -37,20 +26,15 @@ export async function prepareCommands(): Promise<Toolchain<Commands>> {
   if (go.kind === 'missing') return go;
   const python = await preparePython(join(FOLDER, REQUIREMENTS));
   if (python.kind === 'missing') return python;
-  const what = await firstMissing(JAVA_REQUIREMENTS);
-  if (what !== null) return { kind: 'missing', what };
+  const java = await prepareJavaProgram(join(FOLDER, 'Programs.java'), '256m');
+  if (java.kind === 'missing') return java;
 
-  const classPath = await downloadJars('kafka-jars', 'pom.xml');
-  const source = join(FOLDER, 'Programs.java');
-  const classes = await cached('first-deployment', [readFileSync(source, 'utf8')], async (path) => {
-    await runOrThrow('javac', [...JAVA_LINT, '-d', path, '-cp', classPath, source]);
-  });
   const tools: Commands = {
     kafkajs: [process.execPath, 'programs.mjs', repositoryPath, 'kafkajs'],
     platformatic: [process.execPath, 'programs.mjs', repositoryPath, '@platformatic/kafka'],
     librdkafka: [python.tools.python, 'programs.py', 'librdkafka'],
     aiokafka: [python.tools.python, 'programs.py', 'aiokafka'],
-    java: ['java', ...javaArguments({ classPath }, '256m', 'Programs', [], `${classes}:`)],
+    java: java.tools,
     'kafka-go': [go.tools.program, 'kafka-go'],
     sarama: [go.tools.program, 'sarama'],
   };

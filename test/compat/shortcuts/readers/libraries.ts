@@ -2,19 +2,9 @@
 // one client ID until it is killed. A member's group is named after its topic. For each record, and each error that reaches the
 // application, the program prints the reader's name and then the value or "error: ...". Every fetch wait is longer than the cap.
 
-import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { repositoryPath, runOrThrow } from '../../../support/processes.ts';
-import {
-  cached,
-  downloadJars,
-  firstMissing,
-  JAVA_LINT,
-  JAVA_REQUIREMENTS,
-  javaArguments,
-  prepareGo,
-  preparePython,
-} from '../../../support/toolchain.ts';
+import { repositoryPath } from '../../../support/processes.ts';
+import { prepareGo, prepareJavaProgram, preparePython } from '../../../support/toolchain.ts';
 
 const compat = join(repositoryPath, 'test', 'compat');
 const here = join(compat, 'shortcuts', 'readers');
@@ -32,16 +22,7 @@ async function python(module, suite = 'clients') {
   return toolchain.kind === 'missing' ? toolchain : ready(toolchain.tools.python, join(here, 'readers.py'), module);
 }
 
-async function java() {
-  const what = await firstMissing(JAVA_REQUIREMENTS);
-  if (what !== null) return { kind: 'missing', what };
-  const classPath = await downloadJars('kafka-jars', 'pom.xml');
-  const source = join(here, 'Readers.java');
-  const classes = await cached('readers', [readFileSync(source, 'utf8')], async (path) => {
-    await runOrThrow('javac', [...JAVA_LINT, '-d', path, '-cp', classPath, source]);
-  });
-  return ready('java', ...javaArguments({ classPath }, '128m', 'Readers', [], `${classes}:`));
-}
+const java = () => prepareJavaProgram(join(here, 'Readers.java'), '128m');
 
 /** `grouped` and `ungrouped` list the ways of reading that the library has. */
 export const LIBRARIES = [
