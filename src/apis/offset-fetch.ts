@@ -9,6 +9,8 @@
  * COORDINATOR_LOAD_IN_PROGRESS and NOT_COORDINATOR.
  */
 
+import { checksCommittedOffsets } from '../base/client-traits.ts';
+import type { LogBoundaries } from '../base/log-boundaries.ts';
 import type { SliceBudget } from '../base/steps.ts';
 import { type Uuid, ZERO_UUID } from '../base/uuid.ts';
 import type { GroupCoordinator, OffsetFetchResult } from '../coordinator/group/group-coordinator.ts';
@@ -27,11 +29,13 @@ export interface OffsetFetchServices {
   /** The event-loop time budget for handling requests. A response about thousands of groups is time-sliced. */
   readonly timeBudget: SliceBudget;
   readonly habits?: Pick<ClientHabits, 'habitOf'>;
+  readonly boundaries?: Pick<LogBoundaries, 'find'>;
 }
 
 type Response = InputOf<typeof offsetFetchResponse>;
 type ResponseGroup = NonNullable<Response['groups']>[number];
 type ResponseTopics = NonNullable<ResponseGroup['topics']>;
+type FetchedTopic = OffsetFetchResult['topics'][number];
 type RequestGroup = OffsetFetchRequest['groups'][number];
 
 const firstVersionWithGroupError = 2;
@@ -124,7 +128,8 @@ async function fetchGroup(
   const topicResults: ResponseTopics[number][] = [];
   const visible =
     group.topics === null ? visibleItems(permissions, 'TOPIC', result.topics, ({ name }) => name) : result.topics;
-  for (const topic of visible) {
+  const redirects = group.topics !== null && checksCommittedOffsets(context.connection.clientSoftwareName);
+  for (const topic of redirects ? visible.map((each) => pastEmptied(services, each)) : visible) {
     if (topic.partitions.some(({ committedOffset, error }) => committedOffset < 0 && error === 'NONE')) {
       const habit = services.habits?.habitOf(context, topic.name);
       if (habit) habit.foundNoCommit = true;
@@ -137,8 +142,19 @@ async function fetchGroup(
   return { groupId: group.groupId, topics: topicResults.concat(refused), errorCode: errorCode('NONE') };
 }
 
+/** Redirects a consumer that would not fetch the records that a reset or `emptyTopic` has deleted. */
+function pastEmptied({ metadata, boundaries }: OffsetFetchServices, topic: FetchedTopic): FetchedTopic {
+  const topicId = metadata.image.topicsByName.get(topic.name)?.topicId ?? ZERO_UUID;
+  const partitions = topic.partitions.map((fetched) => {
+    const endOffset = boundaries?.find('emptied', topicId, fetched.partition)?.endOffset ?? 0;
+    const isBehind = fetched.committedOffset >= 0 && fetched.committedOffset < endOffset;
+    return isBehind ? { ...fetched, committedOffset: endOffset, committedLeaderEpoch: -1 } : fetched;
+  });
+  return { ...topic, partitions };
+}
+
 function topicResultOf(
-  topic: OffsetFetchResult['topics'][number],
+  topic: FetchedTopic,
   id: { readonly name: string; readonly topicId: Uuid },
 ): ResponseTopics[number] {
   return {

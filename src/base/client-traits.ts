@@ -13,7 +13,7 @@ export const OWN_SOFTWARE_NAME = 'ottla';
 export const LOOKUP_CLIENT_ID = 'ottla-lookup';
 
 /** The highest versions that these libraries send. kafka-go's Writer and Reader have separate protocol code. */
-const KAFKAJS = { produce: 7, metadata: 6, joinGroup: 5 } as const;
+const KAFKAJS = { produce: 7, fetch: 11, metadata: 6, joinGroup: 5 } as const;
 const KAFKA_GO = { apiVersions: 0, writerMetadata: 8, readerMetadata: 6, readerFetch: 10 } as const;
 
 /** The part of a request's context that reveals its library. A parameter's name says which API it must belong to. */
@@ -69,6 +69,16 @@ export function exposesFetches(fetch: ClientRequest, sessionId: number): boolean
   if (isUnnamed(fetch)) return fetch.apiVersion === KAFKA_GO.readerFetch || sessionId === -1;
   const name = fetch.connection.clientSoftwareName;
   return name === 'sarama' || name === 'kgo';
+}
+
+/** Whether the client may be kafkajs, whose position passes a transaction marker, but not a batch without records. */
+export function ignoresEmptyBatches(fetch: ClientRequest): boolean {
+  return isUnnamed(fetch) && fetch.apiVersion === KAFKAJS.fetch;
+}
+
+/** sarama compares a committed offset with the log's start, and resets it without a fetch if it is lower. */
+export function checksCommittedOffsets(softwareName: string): boolean {
+  return softwareName === 'sarama';
 }
 
 /** librdkafka leaves a missing topic out of the subscription in its JoinGroup request. */

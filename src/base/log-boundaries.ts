@@ -6,7 +6,7 @@ import type { Uuid } from './uuid.ts';
 export interface LogBoundary {
   /**
    * - `loaded`: the records below `endOffset` came from a seed or a snapshot. They keep their timestamps, but age from `atMs`.
-   * - `emptied`: `emptyTopic` deletes the records below `endOffset`, and consumers that are behind continue there.
+   * - `emptied`: `emptyTopic` or a reset deletes the records below `endOffset`, and consumers that are behind continue there.
    */
   readonly kind: 'loaded' | 'emptied';
   readonly topicId: Uuid;

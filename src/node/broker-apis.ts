@@ -38,6 +38,7 @@ import { type ListenerApis, racingApis } from '../apis/races/racing-apis.ts';
 import { FetchCap } from '../apis/shared/fetch-cap.ts';
 import type { MetadataView } from '../apis/shared/metadata-view.ts';
 import type { QuorumReplica } from '../apis/shared/quorum-replica.ts';
+import type { Ages } from '../base/ages.ts';
 import type { AssertionError } from '../base/assert.ts';
 import type { BufferPool } from '../base/buffer-pool.ts';
 import { isOttlaBroker } from '../base/client-traits.ts';
@@ -78,6 +79,7 @@ import { newDelegationTokens } from './security/tokens.ts';
 import type { TopicSettings } from './settings/topic-settings.ts';
 
 export interface BrokerApisOptions {
+  readonly ages: Ages;
   readonly config: NodeConfig;
   readonly brokerConfig: DynamicBrokerConfig;
   readonly clusterId: string;
@@ -232,6 +234,7 @@ export function newBrokerApis(options: BrokerApisOptions, parts: ServingParts): 
     habits,
     sparedClients,
     fetchNotes,
+    boundaries: options.ages.boundaries,
     waitForNewTopics: (entries) =>
       waitForNewTopics(
         { partitions: parts.partitions, timer: options.timer, hasPeers: () => image().brokers.size > 1 },

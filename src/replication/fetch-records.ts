@@ -24,7 +24,9 @@ import type { SliceBudget } from '../base/steps.ts';
 import { type Uuid, ZERO_UUID } from '../base/uuid.ts';
 import { StorageError } from '../log/storage-error.ts';
 import type { ErrorName } from '../wire/errors.ts';
-import { baseOffset } from '../wire/records/record-batch.ts';
+import { buildEndTransactionBatch } from '../wire/records/control-batch.ts';
+import { baseOffset, NO_TIMESTAMP } from '../wire/records/record-batch.ts';
+import { buildBatch } from '../wire/records/records.ts';
 import type { FetchWaiter, Partition } from './partition.ts';
 import type { PartitionLookup } from './partition-lookup.ts';
 import type { AbortedTransaction, LogReadResult } from './replica-log.ts';
@@ -67,6 +69,8 @@ export interface FetchRequest {
   readonly preferredReplica?: ((partition: Partition, fetchOffset: Offset) => number | null) | undefined;
   /** Called if the fetch has to wait. `end` ends the wait early, and the returned timer is cancelled when it ends. */
   readonly onWait?: ((end: () => void) => TimerHandle) | undefined;
+  /** Whether a redirected consumer needs a transaction marker in place of an empty batch. */
+  readonly needsMarker?: boolean;
   /** Present if the fetch skips idle partitions, which are appended to `partitions` when they change. */
   readonly growing?: GrowingFetch | undefined;
 }
@@ -322,8 +326,7 @@ class FetchRead {
       // If records are available but a size limit excludes them, respond immediately. If the replication throttle
       // withholds them, let the request wait.
       if (fetchOffset < endOffset && !heldBack) this.urgent = true;
-      const aborted = request.isolation === 'transactions-committed' ? noAbortedTransactions : null;
-      this.results.push(this.#result(fetch, offsets, noRecords, aborted, null));
+      this.#addWithoutRecords(fetch, partition, offsets, fetchOffset);
       return null;
     }
     if (fetch.partitionMaxBytes < 0 || request.maxBytes < 0) return this.#fail(fetch, 'INVALID_REQUEST');
@@ -344,6 +347,36 @@ class FetchRead {
     }
     this.#add(fetch, partition, offsets, read);
     return null;
+  }
+
+  /**
+   * A redirected consumer gets an empty batch at the last deleted offset, like those that compaction leaves, so that its
+   * position reaches the end. The batch does not end the wait, because a client that ignores it would fetch in a busy loop.
+   */
+  #addWithoutRecords(
+    fetch: FetchPartition,
+    partition: Partition,
+    offsets: PartitionOffsets,
+    fetchOffset: Offset,
+  ): void {
+    const aborted = this.#request.isolation === 'transactions-committed' ? noAbortedTransactions : null;
+    // The records that a reset has only hidden so far may come back.
+    const nextOffset = Math.min(fetchOffset, offsets.logStartOffset);
+    if (nextOffset <= fetch.fetchOffset) {
+      this.results.push(this.#result(fetch, offsets, noRecords, aborted, null));
+      return;
+    }
+    const place = { baseOffset: nextOffset - 1, partitionLeaderEpoch: partition.leaderEpoch, nowMs: NO_TIMESTAMP };
+    const filler = this.#request.needsMarker
+      ? buildEndTransactionBatch({ ...place, type: 'commit', producerId: 0, producerEpoch: 0, coordinatorEpoch: 0 })
+      : buildBatch({ ...place, lastOffset: place.baseOffset, records: [] });
+    this.#addRead(this.#result(fetch, offsets, filler, aborted, null), partition, nextOffset);
+  }
+
+  #addRead(result: FetchResult, partition: Partition, fetchOffset: Offset): void {
+    if (result.records.length > 0) this.#readPartitions.push(partition);
+    const skipsEmptied = fetchOffset > Math.max(result.request.fetchOffset, partition.resetOffset);
+    this.results.push(skipsEmptied ? { ...result, skipsEmptied } : result);
   }
 
   /** Whether a follower's read returned nothing although the log now has records for it. */
@@ -383,10 +416,7 @@ class FetchRead {
     this.sizeInBytes += read.records.length;
     // The next batch is in another segment or exceeds a size limit, so waiting would not add it to the response.
     if (read.nextOffset < readableEndOffset(offsets, partition, isolation)) this.urgent = true;
-    if (read.records.length > 0) this.#readPartitions.push(partition);
-    const result = this.#result(fetch, offsets, read.records, aborted, null);
-    const skipsEmptied = read.fetchOffset > Math.max(fetch.fetchOffset, partition.resetOffset);
-    this.results.push(skipsEmptied ? { ...result, skipsEmptied } : result);
+    this.#addRead(this.#result(fetch, offsets, read.records, aborted, null), partition, read.fetchOffset);
   }
 
   #fail(fetch: FetchPartition, error: ErrorName): null {

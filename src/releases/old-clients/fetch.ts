@@ -99,7 +99,12 @@ class OldFetch {
     } while (this.#hasSkipped && this.#size === 0 && !this.#hasError && waitMs > 0 && this.#mayReadMore);
 
     const responses: { topic: string; partitions: PartitionResponse[] }[] = [];
-    for (const [{ topic }, result] of this.#results) {
+    for (const [{ topic, wanted }, stored] of this.#results) {
+      // No message can move a redirected consumer to the end of an emptied log, so it is told that it is at the end.
+      const isEmptied = stored.errorCode === 0 && stored.logStartOffset === stored.highWatermark;
+      const result = isEmptied
+        ? { ...stored, highWatermark: Math.min(wanted.fetchOffset, stored.highWatermark!) }
+        : stored;
       const last = responses.at(-1);
       if (last?.topic === topic.topic) last.partitions.push(result);
       else responses.push({ topic: topic.topic, partitions: [result] });

@@ -1,6 +1,7 @@
 // Wire-level clients for the tests of reset, which need exact control over offsets, sequences and epochs.
 import { onTestFinished } from 'vitest';
 import type { Testkit } from '../../../../src/index.ts';
+import { nextOffset, recordCount } from '../../../../src/wire/records/record-batch.ts';
 import { buildBatch } from '../../../../src/wire/records/records.ts';
 import { errorOf, first, isCoordinatorStarting, PlainClient } from '../../../support/clients/plain-client.ts';
 import { until } from '../../../support/until.ts';
@@ -40,7 +41,8 @@ export async function fetchFrom(client: PlainClient, topic: string, fetchOffset:
   const records = partition['records'] as Buffer;
   return {
     error: errorOf(partition),
-    firstOffset: records.length === 0 ? null : Number(records.readBigInt64BE(0)),
+    firstOffset: records.length === 0 || recordCount(records, 0) === 0 ? null : Number(records.readBigInt64BE(0)),
+    nextOffset: records.length === 0 ? fetchOffset : nextOffset(records, 0),
     aborted: partition['abortedTransactions'],
   };
 }
