@@ -46,10 +46,12 @@ import {
   type LogIdentity,
   soleReplicaTopicId,
 } from '../replication/assigned-logs.ts';
+import { ContinuedTopics } from '../replication/continued-topics.ts';
 import { FetchSessionCache } from '../replication/fetch-session-cache.ts';
 import { DeletedEndOffsets, HostedPartitions } from '../replication/hosted-partitions.ts';
 import { IsrChanges } from '../replication/isr-changes.ts';
 import { type Elections, reportLeaderChanges } from '../replication/leader-events.ts';
+import { continueAt } from '../replication/partition-reset.ts';
 import { ReplicaFetchers } from '../replication/replica-fetchers.ts';
 import { ReplicaMoves } from '../replication/replica-moves.ts';
 import { untilReplicated } from '../replication/replication-wait.ts';
@@ -365,10 +367,27 @@ export class BrokerParts {
     if (this.#groupServices !== null || changes.createdTopics.some(({ name }) => isInternalTopic(name))) {
       this.#services.coordinators.topicsChanged(changes, image);
     }
+    this.#continueGroups(changes);
     const { events, config, brokerEpoch, elections } = this.#options;
     const allowsUncleanElection = (topic: string) => this.#topicSettings.of(topic).uncleanLeaderElectionEnable;
     const reporter = { brokerId: config.nodeId, brokerEpoch: brokerEpoch(), allowsUncleanElection, elections };
     reportLeaderChanges(events, reporter, changes, image);
+  }
+
+  /** Without an offset, a member with `auto.offset.reset=latest` would skip the first records of a topic that a reset deleted. */
+  #continueGroups({ changedPartitions }: MetadataChanges): void {
+    const continued = this.#options.lasting(ContinuedTopics);
+    for (const {
+      topic: { name, topicId },
+      partition,
+      previous,
+    } of changedPartitions) {
+      const { groupIds = [], offset = 0 } = (previous === null && continued.find(name, topicId)) || {};
+      for (const groupId of groupIds) {
+        const start = { topic: name, topicId, partition, offset };
+        void this.#services.coordinators.groups.shards.submit(groupId, { kind: 'continueGroup', groupId, start });
+      }
+    }
   }
 
   /** Fast rejoin is part of the control API, so it is loaded only when some member has disconnected. */
@@ -517,6 +536,8 @@ export class BrokerParts {
       readBuffers: this.#options.readBuffers,
       onLeadershipChange: (partition, leads) => {
         if (isInternalTopic(partition.topic)) this.#services.coordinators.leadershipChanged(partition, leads);
+        const continued = this.#options.lasting(ContinuedTopics).find(partition.topic, partition.topicId);
+        if (leads && continued) continueAt({ partitions: this.#partitions, clock, timer }, partition, continued.offset);
       },
       onMisplaced: (replica) => {
         // If this report fails, it is repeated at the partition's next change.
@@ -532,6 +553,8 @@ export class BrokerParts {
       store: coordinators.shareState,
       deadLetters,
       settingsOf: shareDeliverySettings(brokerConfig, () => this.#image),
+      isContinued: (groupId, topic, topicId) =>
+        this.#options.lasting(ContinuedTopics).find(topic, topicId)?.groupIds.includes(groupId) === true,
       onStart: (start, isAtLatest) => this.#options.lasting(GroupNotes).shareLoaded(start, isAtLatest),
       sessionsMax: config.number('group.share.max.share.sessions'),
       clock,

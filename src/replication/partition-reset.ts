@@ -12,6 +12,7 @@ import type { ActiveProducer } from './replica-log.ts';
 import { type EndServices, endTransaction, type TransactionEnd } from './transactions.ts';
 
 const APPEND_BYTES_MAX = 1024 * 1024;
+const CONTINUE_TIMEOUT_MS = 60_000;
 /** The largest offset range of one batch. */
 const OFFSET_RANGE_MAX = 0x7fff_ffff;
 
@@ -76,6 +77,13 @@ export async function emptyPartition(
   const error = committed === 'NONE' ? partition.checkLeadership(leaderEpoch, true) : committed;
   if (error === 'NONE') partition.deleteRecordsBefore(endOffset);
   return error;
+}
+
+/** Makes a new partition start at `offset`. A later leader only learns that the offsets before it never had records. */
+export function continueAt(services: EndServices, partition: Partition, offset: Offset): void {
+  const { logStartOffset, logEndOffset } = partition.log;
+  if (logEndOffset > 0) partition.resetOffset = Math.max(partition.resetOffset, Math.min(offset, logStartOffset));
+  else if (offset > 0) void emptyPartition(services, partition, { offsetMin: offset, timeoutMs: CONTINUE_TIMEOUT_MS });
 }
 
 /** Covers the offsets up to `offset` with empty batches, like those that compaction leaves, so that followers skip too. */

@@ -16,6 +16,8 @@ export interface ShareDependencies {
   readonly settingsOf: (groupId: string) => ShareSettings;
   /** `group.share.max.share.sessions` */
   readonly sessionsMax: number;
+  /** Whether the group was reading a topic of this name that a reset deleted. It then gets the new one from its start. */
+  readonly isContinued?: (groupId: string, topic: string, topicId: string) => boolean;
   /** Reports where a group continues. The offset is -1 if it has none yet. */
   readonly onStart?: (
     start: { groupId: string; topicId: string; partition: number; offset: number },

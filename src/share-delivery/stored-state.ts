@@ -85,7 +85,8 @@ export class StoredState {
   async #resetOffset(): Promise<Offset | ErrorName> {
     const { settingsOf, clock } = this.#dependencies;
     const { offsetReset } = settingsOf(this.#key.groupId);
-    if (offsetReset === 'earliest') return this.#offsetAt(earliestTimestamp);
+    const readsAll = this.#dependencies.isContinued?.(this.#key.groupId, this.#log.topic, this.#key.topicId);
+    if (offsetReset === 'earliest' || readsAll) return this.#offsetAt(earliestTimestamp);
     // The end is looked up first, so that a record that arrives during the search by time is not skipped.
     const endOffset = await this.#offsetAt(latestTimestamp);
     if (offsetReset === 'latest') {

@@ -18,6 +18,7 @@ const IDLE_MS = 5000;
 export class Read {
   readonly client: NotedClient;
   readonly fate: ConnectionFate;
+  readonly topic: string;
   readonly topicId: string;
   readonly partition: number;
   readonly firstMs: number;
@@ -56,9 +57,10 @@ export class Read {
   outOfRangeOffset = -1;
   outOfRangeMs = 0;
 
-  constructor(origin: Pick<Read, 'client' | 'fate' | 'topicId' | 'partition' | 'firstMs'>) {
+  constructor(origin: Pick<Read, 'client' | 'fate' | 'topic' | 'topicId' | 'partition' | 'firstMs'>) {
     this.client = origin.client;
     this.fate = origin.fate;
+    this.topic = origin.topic;
     this.topicId = origin.topicId;
     this.partition = origin.partition;
     this.firstMs = origin.firstMs;
@@ -120,7 +122,7 @@ export class FetchNotes {
     const known = this.#byConnection.get(context.connection.fate!);
     return partitions.map(({ topic, partition, fetchOffset, partitionMaxBytes }) => {
       const { topicId } = topicsByName.get(topic)!;
-      const read = known?.get(topicId)?.get(partition) ?? this.#add(context, topicId, partition);
+      const read = known?.get(topicId)?.get(partition) ?? this.#add(context, topic, topicId, partition);
       if (read === undefined) return undefined;
       if (!read.hasRecords && fetchOffset > read.offset) {
         read.isReadCommitted = request.isolationLevel === 1;
@@ -142,7 +144,7 @@ export class FetchNotes {
   }
 
   /** The notes of open connections are never replaced, because each of their fetches would then allocate new ones. */
-  #add(context: RequestContext, topicId: string, partition: number): Read | undefined {
+  #add(context: RequestContext, topic: string, topicId: string, partition: number): Read | undefined {
     if (this.reads.length >= READS_MAX) {
       this.completeFromMs = context.receivedAtMs;
       if (Math.abs(context.receivedAtMs - this.#sweptMs) < SWEEP_INTERVAL_MS) return undefined;
@@ -156,7 +158,14 @@ export class FetchNotes {
       if (this.reads.length >= READS_MAX) return undefined;
     }
     const fate = context.connection.fate!;
-    const read = new Read({ client: notedClient(context), fate, topicId, partition, firstMs: context.receivedAtMs });
+    const read = new Read({
+      client: notedClient(context),
+      fate,
+      topic,
+      topicId,
+      partition,
+      firstMs: context.receivedAtMs,
+    });
     read.listedOnlyEnd = this.#listings.get(readerKey(read.client, topicId, partition))?.isOnlyEnd === true;
     this.#insert(read);
     return read;
@@ -204,7 +213,8 @@ export function noteResults(
 
     // Only after a reset or `emptyTopic` does a fetch below the start of the log return records, and they begin at that start.
     read.offset = Math.max(offset, logStartOffset);
-    noteDelivery(read, highWatermark, nowMs);
+    // A batch that ends below that start only moves the position.
+    if (batch.nextOffset(records, 0) > logStartOffset) noteDelivery(read, highWatermark, nowMs);
   }
 }
 

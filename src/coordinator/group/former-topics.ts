@@ -4,6 +4,12 @@
  * A live migration between the classic and the consumer protocol forgets it too.
  */
 import { type SnapshotRegistry, TimelineMap } from '../../base/timeline-map.ts';
+import type { TopicPartition } from '../../base/topic-partition.ts';
+import type { DecisionBuilder } from './commands.ts';
+import { newOffsetCommitTombstone } from './group-records.ts';
+
+/** No offset is ever stored for this partition, so Apache Kafka ignores its tombstone. */
+const WHOLE_TOPIC = -1;
 
 export interface GroupTopics {
   /** The topics of the members, including those that have left. */
@@ -61,6 +67,19 @@ export class FormerTopics {
     for (const [groupId, former] of this.#byGroup.entries()) {
       if (!former.topics.every(isKept)) this.#byGroup.set(groupId, { ...former, topics: former.topics.filter(isKept) });
     }
+  }
+
+  /** Forgets the topics of former members that a reset has emptied. Records say so, because a reload would bring them back. */
+  reset(groupId: string, keptTopics: ReadonlySet<string>, decision: DecisionBuilder): void {
+    for (const topic of this.#byGroup.get(groupId)?.topics ?? []) {
+      if (!keptTopics.has(topic))
+        decision.records.push(newOffsetCommitTombstone({ groupId, topic, partition: WHOLE_TOPIC }));
+    }
+  }
+
+  replayTombstone({ groupId, topic, partition }: TopicPartition & { readonly groupId: string }): void {
+    const former = partition === WHOLE_TOPIC ? this.#byGroup.get(groupId) : undefined;
+    if (former !== undefined) this.#byGroup.set(groupId, { ...former, topics: without(former.topics, [topic]) });
   }
 
   forget(groupId: string): void {

@@ -43,7 +43,7 @@ import { GroupStore } from './group-store.ts';
 import { type AssignedMember, assignedMember } from './member-assignments.ts';
 import { isRecordOf } from './modern/modern-records.ts';
 import { GroupOffsets } from './offsets/group-offsets.ts';
-import { resetGroup, restoreSubscription } from './offsets/group-reset.ts';
+import { continueGroup, resetGroup, restoreSubscription } from './offsets/group-reset.ts';
 import { OffsetExpiry } from './offsets/offset-expiry.ts';
 import { OffsetStore } from './offsets/offset-store.ts';
 import { isShareCommand } from './share/share-commands.ts';
@@ -167,9 +167,15 @@ export class GroupShard implements CoordinatorShard<GroupCommand, GroupResponse,
         return decision.build(command.groupIds.map((groupId) => this.#deleteGroup(groupId, decision)));
       case 'resetGroups':
         for (const groupId of command.groupIds) {
+          this.#groups.formerTopics.reset(groupId, command.reset.keptTopics, decision);
           resetGroup({ groupId, group: this.#lookup.forWrite(groupId), store: this.#offsets }, command.reset, decision);
         }
         return decision.build(null, true);
+      case 'continueGroup': {
+        const { groupId, start } = command;
+        continueGroup({ groupId, group: this.#lookup.forWrite(groupId), store: this.#offsets }, start, decision);
+        return decision.build(null);
+      }
       case 'restoreSubscription':
         if (this.#lookup.forWrite(command.groupId) === undefined)
           restoreSubscription(command.groupId, command.topics, decision);
@@ -325,6 +331,7 @@ export class GroupShard implements CoordinatorShard<GroupCommand, GroupResponse,
     switch (record.kind) {
       case 'offsetCommit':
         if (record.value !== null) this.#groups.replayOffsetOf(record.groupId, record.topic);
+        else this.#groups.formerTopics.replayTombstone(record);
         this.#offsets.replay(record, origin);
         return;
       case 'groupMetadata':

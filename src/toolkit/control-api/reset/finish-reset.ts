@@ -1,5 +1,6 @@
 /** The last step of a reset, which needs the new offsets of all partitions: followers, checkpoints and groups. */
 import type { GroupReset } from '../../../coordinator/group/commands.ts';
+import { type ContinuedTopic, ContinuedTopics } from '../../../replication/continued-topics.ts';
 import type { Partition } from '../../../replication/partition.ts';
 import * as batch from '../../../wire/records/record-batch.ts';
 import { keepBoundaries, loadedBoundaries } from '../boundaries.ts';
@@ -25,12 +26,13 @@ export interface FinishReset {
   readonly snapshotId: string;
   readonly topics: readonly RestoredTopic[];
   readonly keptTopics: readonly string[];
+  readonly continued: readonly ContinuedTopic[];
 }
 
 /** Returns the partitions of `__consumer_offsets` whose groups were reset. */
 export const finishReset: NodeOperation<FinishReset, number[]> = {
   name: 'reset.finish',
-  async run(node, { key, snapshotId, topics, keptTopics }) {
+  async run(node, { key, snapshotId, topics, keptTopics, continued }) {
     node.service(ClientHold).assertHeld(key);
     const coordinated = coordinatedPartitions(node);
     const snapshot = storedIn(node, snapshotId);
@@ -39,8 +41,9 @@ export const finishReset: NodeOperation<FinishReset, number[]> = {
       resetGroups(node, coordinated, { snapshot, topics, keptTopics }),
     ]);
     node.lasting(ResetOffsets).save(node);
+    node.lasting(ContinuedTopics).replace(continued);
     await releaseSpace(node);
-    keepLoadTimes(node, snapshot, topics);
+    keepLogBoundaries(node, snapshot, topics);
     node.service(ClientHold).assertHeld(key);
     // The next test's clients get their auto-created topics at once, as from a new broker.
     node.partitions.recentDeletions.clear();
@@ -48,17 +51,24 @@ export const finishReset: NodeOperation<FinishReset, number[]> = {
   },
 };
 
-/** The restored records keep their timestamps, so they would otherwise expire soon after an old snapshot's reset. */
-function keepLoadTimes(node: TestkitNode, snapshot: StoredSnapshot, topics: readonly RestoredTopic[]): void {
+/**
+ * The restored records keep their timestamps, so they would otherwise expire soon after an old snapshot's reset. The new
+ * starts are boundaries too, so that consumers are still redirected after a broker's process has ended.
+ */
+function keepLogBoundaries(node: TestkitNode, snapshot: StoredSnapshot, topics: readonly RestoredTopic[]): void {
   const saved = new Map(snapshot.topics.map(({ name, partitions }) => [name, partitions]));
-  const loaded = topics.flatMap(({ name, topicId, logs }) => {
+  const atMs = node.clock.nowMs();
+  const added = topics.flatMap(({ name, topicId, logs }) => {
     const endOffsets = logs.map(({ restoredOffset }, partition) => {
       const batches = saved.get(name)?.[partition]?.batches;
       return batches === undefined || batches.length === 0 ? 0 : restoredOffset + offsetsBefore(batches, Infinity);
     });
-    return loadedBoundaries(topicId, endOffsets, node.clock.nowMs());
+    const emptied = logs.flatMap(({ partition, startOffset: endOffset }) =>
+      endOffset > 0 ? { kind: 'emptied' as const, topicId, partition, endOffset, atMs } : [],
+    );
+    return [...loadedBoundaries(topicId, endOffsets, atMs), ...emptied];
   });
-  if (loaded.length > 0) keepBoundaries(node, loaded);
+  if (added.length > 0) keepBoundaries(node, added);
 }
 
 /** Every replica that can be elected checkpoints the new start, so that no crash or election brings records back. */

@@ -41,6 +41,7 @@ import {
 import { startupSnapshot } from './startup-snapshot.ts';
 import { allFinished, notReady, STEP_TIMEOUT_MS } from './step-waits.ts';
 import type { StoredSnapshot } from './stored-snapshot.ts';
+import { continuedTopics, largestByTopic, type TopicReaders, topicReadersOn } from './topic-readers.ts';
 
 const NAMED_GROUPS_MAX = 5;
 
@@ -103,7 +104,7 @@ export async function resetCluster(session: Session, input: Input<'reset'>): Pro
 /** Exempts what is restored from the policies, and reports what the other steps need to know about the broker. */
 export const prepareReset: NodeOperation<
   { snapshotId: string; restoredTopics: readonly string[] },
-  { hasSnapshot: boolean; deletedEndOffsets: [string, number][] }
+  TopicReaders & { hasSnapshot: boolean; deletedEndOffsets: [string, number][] }
 > = {
   name: 'reset.prepare',
   run(node, { snapshotId, restoredTopics }) {
@@ -111,6 +112,7 @@ export const prepareReset: NodeOperation<
     return {
       hasSnapshot: node.service(SnapshotStore).get(snapshotId) !== undefined,
       deletedEndOffsets: [...node.partitions.deletedEndOffsets],
+      ...topicReadersOn(node),
     };
   },
 };
@@ -134,11 +136,9 @@ async function restore(
   await restoreMetadata({ home, client }, snapshot, { deleteTopics, keptTopics });
   await removeDeadClients(cluster);
   const image = home.image();
-  // The brokers build a Map from these entries, in which the largest offset of a topic wins.
-  const deletedEndOffsets = prepared
-    .flatMap((broker) => broker.deletedEndOffsets)
-    .filter(([topic]) => image.topicsByName.has(topic))
-    .sort((a, b) => a[1] - b[1]);
+  const exists = (topic: string): boolean => image.topicsByName.has(topic);
+  const deleted = prepared.flatMap((broker) => broker.deletedEndOffsets).filter(([topic]) => exists(topic));
+  const deletedEndOffsets = [...largestByTopic(deleted)];
 
   const metadataOffset = image.highestOffset;
   const step = { key, snapshotId, keptTopics };
@@ -150,7 +150,8 @@ async function restore(
     .filter(({ name }) => !isInternalTopic(name) && !keptTopics.includes(name))
     .map((topic) => ({ name: topic.name, topicId: topic.topicId, logs: resultsOf(topic, byTopic.get(topic.name)) }));
 
-  assertAllCoordinated(image, (await cluster.callAll(finishReset, { ...step, topics })).flat());
+  const continued = continuedTopics(prepared, exists);
+  assertAllCoordinated(image, (await cluster.callAll(finishReset, { ...step, topics, continued })).flat());
 }
 
 /** A service that died in an earlier test leaves no other trace, because the reset removes its group and its events. */

@@ -6,6 +6,7 @@ import type { Body } from '../../../support/clients/raw-client.ts';
 import { ShareClient } from '../../../support/clients/share-client.ts';
 import { alterShareOffsets, ShareMember, shareOffsets } from '../../../support/clients/share-member.ts';
 import { startTestkit } from '../../../support/clusters/front-ends.ts';
+import { until } from '../../../support/until.ts';
 import { CONFIG, clientOf, coordinatorOf, write } from './clients.ts';
 
 const config = { ...CONFIG, 'share.coordinator.state.topic.num.partitions': 3 };
@@ -70,6 +71,27 @@ describe.each(['broker', 'cluster'] as const)('share groups on a %s', (kind) => 
     const groups = [{ groupId: 'workers', topics: [{ topicName: 'jobs', partitions: [0] }] }];
     const described = await client.send('DescribeShareGroupOffsets', 1, { groups });
     expect(first(described, 'groups', 'topics', 'partitions')).toMatchObject({ startOffset: -1 });
+  });
+
+  it('gives a member the first records of a topic that a reset has deleted under it', async () => {
+    await kafka.deleteTopic('jobs');
+    const withoutJobs = await kafka.snapshot();
+    await kafka.createTopic('jobs');
+    await write(kafka, 'jobs', 'old');
+    const member = await join();
+    await kafka.reset(withoutJobs, { deleteTopics: true });
+    await kafka.createTopic('jobs');
+    const [{ offset }] = await write(kafka, 'jobs', 'first');
+    await member.untilAssigned(1);
+    const session = await openSession();
+    expect(
+      (
+        await until(
+          () => session.fetch(NO_WAIT),
+          ({ acquired }) => acquired.length > 0,
+        )
+      ).acquired,
+    ).toEqual([[offset, offset, 1]]);
   });
 
   it('keeps the locks and the position of a group in a kept topic, even after its members have left', async () => {

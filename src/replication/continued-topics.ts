@@ -1,0 +1,29 @@
+/**
+ * The topics that a reset has deleted under connected consumers. A consumer keeps its position when a topic is created
+ * again, so the next topic of such a name continues the old one's offsets.
+ */
+import type { Offset } from '../base/flavor.ts';
+import type { Uuid } from '../base/uuid.ts';
+
+export interface ContinuedTopic {
+  readonly topic: string;
+  /** The largest end offset of the deleted topic's partitions. */
+  readonly offset: Offset;
+  /** The groups whose members were reading it. */
+  readonly groupIds: readonly string[];
+}
+
+export class ContinuedTopics {
+  #byName = new Map<string, ContinuedTopic & { topicId?: Uuid }>();
+
+  replace(topics: readonly ContinuedTopic[]): void {
+    this.#byName = new Map(topics.map((each) => [each.topic, { ...each }]));
+  }
+
+  /** Only the first new topic continues. If a test deletes that one itself, the next starts at 0, as on Kafka. */
+  find(name: string, topicId: Uuid): ContinuedTopic | undefined {
+    const found = this.#byName.get(name);
+    if (found !== undefined) found.topicId ??= topicId;
+    return found?.topicId === topicId ? found : undefined;
+  }
+}
