@@ -1,0 +1,3 @@
+import { CASES, testTable } from './table.ts';
+
+testTable(CASES.filter(({ isQuick }) => isQuick));
