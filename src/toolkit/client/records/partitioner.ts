@@ -78,26 +78,37 @@ export function evidentPartitioner(places: readonly KeyPlace[], partitionCount: 
   if (best.odds >= ODDS.sufficient) return best.name;
 
   const newest = hashed.slice(0, FORMER_COUNT_KEYS);
-  const former = likeliest(
-    CLIENT_PARTITIONERS.map((name) => ({ name, odds: oddsIfGrown(name, newest, partitionCount) })),
+  const { name, odds, oddsAgainstNamed } = likeliest(
+    CLIENT_PARTITIONERS.map((name) => ({ name, ...oddsIfGrown(name, newest, partitionCount) })),
   );
   // Each former count is another way to fit by chance.
-  return former.odds >= ODDS.sufficient * partitionCount ? former.name : null;
+  if (odds < ODDS.sufficient * partitionCount) return null;
+  // Keys that were written to the first partitions by name look the same. Java's partitioner is the default anyway, but
+  // another needs more evidence than a single key can give.
+  return name === 'java' || oddsAgainstNamed > Math.max(ODDS.sufficient, partitionCount) ? name : null;
 }
 
-/** Returns the best odds if partitions were added, so that the older keys were hashed for a smaller count. */
-function oddsIfGrown(name: Partitioner, places: readonly KeyPlace[], partitionCount: number): number {
+/**
+ * Returns the best odds if partitions were added, so that the older keys were hashed for a smaller count. `odds` compares
+ * that with keys in any partitions, and `oddsAgainstNamed` with older keys in any of the former ones.
+ */
+function oddsIfGrown(name: Partitioner, places: readonly KeyPlace[], partitionCount: number) {
   const hashes = places.map(({ key }) => HASHES[name]!(key!));
-  let best = 0;
-  for (let formerCount = 1; formerCount < partitionCount; formerCount++) {
+  const oddsFor = (formerCount: number, olderKeyFactor: number): number => {
     let oddsIfAllNew = 1;
     let odds = 1;
     for (const [index, { partition }] of places.entries()) {
-      const factor = (count: number): number => (hashes[index]! % count === partition ? partitionCount : ODDS.stray);
-      odds = Math.max(odds, oddsIfAllNew) * factor(formerCount);
-      oddsIfAllNew *= factor(partitionCount);
+      odds = Math.max(odds, oddsIfAllNew) * (hashes[index]! % formerCount === partition ? olderKeyFactor : ODDS.stray);
+      oddsIfAllNew *= hashes[index]! % partitionCount === partition ? partitionCount : ODDS.stray;
     }
-    best = Math.max(best, odds);
+    return odds;
+  };
+
+  const best = { odds: 0, oddsAgainstNamed: 0 };
+  for (let formerCount = 1; formerCount < partitionCount; formerCount++) {
+    const odds = oddsFor(formerCount, partitionCount);
+    if (odds > best.odds)
+      Object.assign(best, { odds, oddsAgainstNamed: oddsFor(formerCount, formerCount) / formerCount });
   }
   return best;
 }

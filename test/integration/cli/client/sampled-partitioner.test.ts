@@ -105,6 +105,24 @@ test.each([3, 50])('a key that was pinned in %i partitions decides for no other 
   expect(await written(['a', ...KEYS])).toEqual([partition, ...placed('java', KEYS, partitions)]);
 });
 
+test.each([
+  [50, [0, 1]],
+  [6, [0, 1, 0]],
+  [3, [0, 0, 0, 0, 0, 1]],
+])('in %i partitions, keys that were pinned to %j do not look like added partitions', async (partitions, pins) => {
+  // By chance, librdkafka would put them there if the topic had two partitions, and Java would not.
+  const records = pins.map((partition, n) => {
+    const isPlaced = (name, key, count) => placed(name, [key], count)[0] === partition;
+    const fits = (key) =>
+      isPlaced('librdkafka', key, 2) && ![2, partitions].some((count) => isPlaced('java', key, count));
+    const key = keysOf(`pinned-${n}`, 50).find(fits);
+    return { key, value: 'v', partition, timestamp: Date.now() - 1000 + n };
+  });
+  await broker.createTopic('t', { partitions });
+  await broker.produce('t', records);
+  expect(await written(KEYS)).toEqual(placed('java', KEYS, partitions));
+});
+
 test.each(Array.from({ length: 25 }, (_, seed) => seed))(
   'no key depends on the others of its call, with seed %i',
   async (seed) => {
