@@ -21,12 +21,15 @@ export function isWithin(directory: string): boolean {
   return attempt(() => pathOutside(directory, '.') === null) === true;
 }
 
-/** Returns the current directory's parents in its Git repository, in which the project's own broker would be started. */
-export function parentsInRepository(): string[] {
+/** Whether a broker was started in a parent directory, and none of the other `brokerParents` is nearer. */
+export function isNearestParent(startedIn: string, brokerParents: readonly string[]): boolean {
+  return isWithin(startedIn) && brokerParents.every((parent) => pathOutside(parent, startedIn) === null);
+}
+
+export function parentDirectories(): string[] {
   const parents: string[] = [];
   attempt(() => {
-    const root = repositoryRoot('.');
-    for (let path = resolve('.'); root !== null && path !== root; path = dirname(path)) parents.push(dirname(path));
+    for (let path = resolve('.'); path !== dirname(path); path = dirname(path)) parents.push(dirname(path));
   });
   return parents;
 }

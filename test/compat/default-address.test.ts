@@ -92,20 +92,22 @@ describe.skipIf(namespaces.kind === 'missing')(suiteTitle('a command without an 
     await other.stderrOf('reset', { exitCode: 2 });
   });
 
-  test("may change a parent folder's broker from a repository, unless that has its own broker or data", async () => {
+  test("may change a parent folder's broker from a repository, unless a nearer folder has a broker or data", async () => {
     const [owner, below] = await projects();
     await owner.start('');
     writeFileSync(join(below.cwd, '.git'), 'gitdir: ../.git/modules/tests');
     const inner = below.at('src');
-    for (const { stderrOf } of [below, inner])
-      expect(await stderrOf('topics empty orders')).not.toContain('started in');
+    const submodule = below.at('vendor');
+    writeFileSync(join(submodule.cwd, '.git'), 'gitdir: ../../.git/modules/vendor');
+    const all = [below, inner, submodule];
+    for (const { stderrOf } of all) expect(await stderrOf('topics empty orders')).not.toContain('started in');
 
     mkdirSync(join(below.cwd, 'data'));
     writeFileSync(join(below.cwd, 'data/meta.properties'), '');
-    for (const { stderrOf } of [below, inner]) await stderrOf('reset', { exitCode: 2 });
+    for (const { stderrOf } of all) await stderrOf('reset', { exitCode: 2 });
     rmSync(join(below.cwd, 'data'), { recursive: true });
     await below.start('--port 29092');
-    for (const { stderrOf } of [below, inner]) await stderrOf('reset', { exitCode: 2 });
+    for (const { stderrOf } of all) await stderrOf('reset', { exitCode: 2 });
   });
 
   test("prints one message if this directory has a broker too, also when it follows the other's cluster", async () => {

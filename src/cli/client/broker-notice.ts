@@ -1,6 +1,6 @@
 /** Words the notice that says whose broker a command uses, and the refusal to change another project's broker. */
 import { type Endpoint, formatEndpoint } from '../../config/listeners.ts';
-import { isInThisProject, isWithin } from '../../local/whose-broker.ts';
+import { isInThisProject, isNearestParent, isWithin } from '../../local/whose-broker.ts';
 import { shellWord } from '../invocation.ts';
 import { disruptionOn, type Instance, isSelected } from '../running-brokers.ts';
 import { type Detour, hasOtherDataThan, type LocalBrokers } from './local-brokers.ts';
@@ -36,7 +36,7 @@ export function doubtAboutBroker(address: Endpoint, local: LocalBrokers, detour:
   const isOwn = local.instances.some((each) => isSelected(each, { kind: 'default' }));
   const hasStoppedBroker = owner !== undefined && hasOtherDataThan(owner);
   const mayUse = (directory: string): boolean =>
-    isInThisProject(directory) || (isWithin(directory) && !local.hasNearerBroker);
+    isInThisProject(directory) || isNearestParent(directory, local.brokerParents);
   const isForeign = startedIn !== undefined && !isOwn && (hasStoppedBroker || !mayUse(startedIn));
   if (!isForeign && local.ownAddress === null) return null;
 

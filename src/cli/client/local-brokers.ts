@@ -3,7 +3,7 @@ import { existsSync } from 'node:fs';
 import { systemTimer } from '../../base/system.ts';
 import { type Endpoint, formatEndpoint, isLoopback, isWildcardAddress } from '../../config/listeners.ts';
 import { systemPlace } from '../../io/process-records.ts';
-import { parentsInRepository } from '../../local/whose-broker.ts';
+import { parentDirectories } from '../../local/whose-broker.ts';
 import { META_PROPERTIES } from '../../log/directory/directory-files.ts';
 import { acceptsConnections } from '../../net/text-sockets.ts';
 import { CLUSTER_FILE } from '../../quorum/directory-contents.ts';
@@ -24,8 +24,8 @@ export interface LocalBrokers {
   readonly instances: readonly Instance[];
   /** The address of this directory's broker. It is set if the command uses the default address, and that is another one. */
   readonly ownAddress: string | null;
-  /** Whether a parent directory in this repository has a broker or its data. It is set only for the default address. */
-  readonly hasNearerBroker: boolean;
+  /** The parent directories that have a broker or its data. They are listed only for the default address. */
+  readonly brokerParents: readonly string[];
 }
 
 /** The given address has failed, so the command uses the rest of a cluster that was started in another directory. */
@@ -42,7 +42,7 @@ export function instancesAt(addresses: readonly Endpoint[]): Promise<Instance[]>
 /** Every command calls this, so the search is quick. `isDefault` means that the user gave no address. */
 export async function findLocalBrokers(addresses: readonly Endpoint[], isDefault: boolean): Promise<LocalBrokers> {
   const isOwn = (each: Instance): boolean => isDefault && sharesNetwork(each) && isSelected(each, { kind: 'default' });
-  const parents = isDefault ? parentsInRepository() : [];
+  const parents = isDefault ? parentDirectories() : [];
   const isNear = ({ workingDirectory }: Instance): boolean => parents.includes(workingDirectory);
   const isWanted = (each: Instance): boolean => hasAnyAddress(each, addresses) || isOwn(each) || isNear(each);
   const found = await runningInstances(isWanted, { isQuick: true });
@@ -50,8 +50,8 @@ export async function findLocalBrokers(addresses: readonly Endpoint[], isDefault
 
   const [ownAddress] = found.filter(isOwn).flatMap(clientAddresses);
   const missesOwn = ownAddress !== undefined && !(await reachesOneOf(instances.filter(isOwn), addresses[0]!));
-  const hasNearerBroker = found.some(isNear) || parents.some(hasData);
-  return { instances, ownAddress: missesOwn ? ownAddress : null, hasNearerBroker };
+  const brokerParents = parents.filter((path) => hasData(path) || found.some((each) => each.workingDirectory === path));
+  return { instances, ownAddress: missesOwn ? ownAddress : null, brokerParents };
 }
 
 /** Another server may have taken the port of a killed broker. */
