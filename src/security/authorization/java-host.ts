@@ -15,5 +15,5 @@ export function javaHost(address: string): string {
 /** Returns the host of an ACL in the form of `javaHost`, so that every spelling of an address matches its clients. */
 export function aclHost(host: string): string {
   if (/^\d+(\.\d+){3}$/.test(host)) return host.split('.').map(Number).join('.');
-  return host.includes('/') ? host : javaHost(host);
+  return host.includes('/') ? host : javaHost(host.replace(/^\[(.*:.*)\]$/, '$1'));
 }

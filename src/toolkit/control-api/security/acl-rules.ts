@@ -3,7 +3,7 @@ import { quoted } from '../../../base/phrases.ts';
 import type { Steps } from '../../../base/steps.ts';
 import { bindingKey, CLUSTER_RESOURCE_NAME, WILDCARD } from '../../../metadata/acl-binding.ts';
 import { isHostRange, parseHostRange, parseIpAddress } from '../../../metadata/acl-host-range.ts';
-import { javaHost } from '../../../security/authorization/java-host.ts';
+import { aclHost } from '../../../security/authorization/java-host.ts';
 import { invalid, TestkitError } from '../../public/errors.ts';
 import type { Acl, AclResources, AclRule } from '../../public/security.ts';
 import { bindingOf } from './acl-codes.ts';
@@ -106,8 +106,7 @@ export function resourcesOf(given: AclResources): Resource[] {
 
 /** Returns an IP address in the form that an authorizer compares, or null if the text is not an address. */
 export function canonicalAddress(text: string): string | null {
-  if (parseIpAddress(text) === null) return null;
-  return text.includes(':') ? javaHost(text.replace(/^\[|\]$/g, '')) : text.split('.').map(Number).join('.');
+  return parseIpAddress(text) === null ? null : aclHost(text);
 }
 
 /** Kafka stores any text as a host, so a Deny ACL for `localhost` or `::1` would silently deny nothing. */
