@@ -5,8 +5,7 @@
  */
 import { type SnapshotRegistry, TimelineMap } from '../../base/timeline-map.ts';
 import type { TopicPartition } from '../../base/topic-partition.ts';
-import type { DecisionBuilder } from './commands.ts';
-import { newOffsetCommitTombstone } from './group-records.ts';
+import { type GroupRecord, newOffsetCommitTombstone } from './group-records.ts';
 
 /** No offset is ever stored for this partition, so Apache Kafka ignores its tombstone. */
 const WHOLE_TOPIC = -1;
@@ -21,9 +20,12 @@ export interface GroupTopics {
 export class FormerTopics {
   /** Here, `topics` has only those of the members that have left. */
   readonly #byGroup: TimelineMap<string, GroupTopics>;
+  /** The topics that resets have forgotten since the group's last classic rebalance. */
+  readonly #forgotten: TimelineMap<string, readonly string[]>;
 
   constructor(registry: SnapshotRegistry) {
     this.#byGroup = new TimelineMap(registry);
+    this.#forgotten = new TimelineMap(registry);
   }
 
   get isEmpty(): boolean {
@@ -69,22 +71,34 @@ export class FormerTopics {
     }
   }
 
-  /** Forgets the topics of former members that a reset has emptied. Records say so, because a reload would bring them back. */
-  reset(groupId: string, keptTopics: ReadonlySet<string>, decision: DecisionBuilder): void {
-    for (const topic of this.#byGroup.get(groupId)?.topics ?? []) {
-      if (!keptTopics.has(topic))
-        decision.records.push(newOffsetCommitTombstone({ groupId, topic, partition: WHOLE_TOPIC }));
-    }
+  replayTombstone({ groupId, topic, partition }: TopicPartition & { readonly groupId: string }): void {
+    if (partition !== WHOLE_TOPIC) return;
+    this.#remove(groupId, [topic]);
+    this.#forgotten.set(groupId, union(this.#forgotten.get(groupId) ?? [], [topic]));
   }
 
-  replayTombstone({ groupId, topic, partition }: TopicPartition & { readonly groupId: string }): void {
-    const former = partition === WHOLE_TOPIC ? this.#byGroup.get(groupId) : undefined;
-    if (former !== undefined) this.#byGroup.set(groupId, { ...former, topics: without(former.topics, [topic]) });
+  /** A classic group records a departure only when its rebalance ends, which may be after the reset that forgot it. */
+  rebalanced(groupId: string): void {
+    const forgotten = this.#forgotten.get(groupId);
+    if (forgotten === undefined) return;
+    this.#remove(groupId, forgotten);
+    this.#forgotten.delete(groupId);
   }
 
   forget(groupId: string): void {
     this.#byGroup.delete(groupId);
+    this.#forgotten.delete(groupId);
   }
+
+  #remove(groupId: string, topics: readonly string[]): void {
+    const former = this.#byGroup.get(groupId);
+    if (former !== undefined) this.#byGroup.set(groupId, { ...former, topics: without(former.topics, topics) });
+  }
+}
+
+/** A reset forgets a topic with a record, because a reload would otherwise bring it back. */
+export function forgettingRecord(groupId: string, topic: string): GroupRecord {
+  return newOffsetCommitTombstone({ groupId, topic, partition: WHOLE_TOPIC });
 }
 
 function union(first: readonly string[], second: readonly string[]): string[] {

@@ -55,6 +55,8 @@ export interface GroupOperations {
   checkOffsetDelete(): ErrorName;
   /** The offsets of a subscribed topic do not expire, and OffsetDelete refuses to delete them. */
   isSubscribedTo(topic: string): boolean;
+  /** The topics of the present members, or null if unknown. During a classic rebalance, `isSubscribedTo` lags behind. */
+  presentTopics?(): ReadonlySet<string> | null;
   /** Returns `null` if none of the group's offsets may expire in its current state. */
   offsetRetentionStart(): RetentionStart | null;
 }

@@ -167,8 +167,9 @@ export class GroupShard implements CoordinatorShard<GroupCommand, GroupResponse,
         return decision.build(command.groupIds.map((groupId) => this.#deleteGroup(groupId, decision)));
       case 'resetGroups':
         for (const groupId of command.groupIds) {
-          this.#groups.formerTopics.reset(groupId, command.reset.keptTopics, decision);
-          resetGroup({ groupId, group: this.#lookup.forWrite(groupId), store: this.#offsets }, command.reset, decision);
+          const group = this.#lookup.forWrite(groupId);
+          const knownTopics = this.topicsOf(groupId)?.topics ?? [];
+          resetGroup({ groupId, group, store: this.#offsets, knownTopics }, command.reset, decision);
         }
         return decision.build(null, true);
       case 'continueGroup': {

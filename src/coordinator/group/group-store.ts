@@ -220,6 +220,7 @@ export class GroupStore {
       const topics = classicTopicsOf(updated);
       this.formerTopics.memberChanged(groupId, classicTopicsOf(member), topics.length === 0 ? null : topics);
     }
+    this.formerTopics.rebalanced(groupId);
   }
 
   #delete(groupId: string): void {

@@ -117,6 +117,10 @@ export class ClassicGroupOperations implements GroupOperations {
     return this.#latest().isSubscribedToTopic(topic);
   }
 
+  presentTopics(): ReadonlySet<string> | null {
+    return this.#latest().computeSubscribedTopics();
+  }
+
   offsetRetentionStart(): RetentionStart | null {
     const group = this.#latest();
     // A simple group only stores offsets and never has members, so retention is measured from the time of each commit.

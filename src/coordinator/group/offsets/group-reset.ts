@@ -1,6 +1,7 @@
 /** Returns groups to a snapshot, for the control API's reset. */
 import type { DecisionBuilder, GroupReset, PartitionStart, RestoredOffset } from '../commands.ts';
 import { writeSubscription } from '../consumer/embedded-protocol.ts';
+import { forgettingRecord } from '../former-topics.ts';
 import type { GroupOperations } from '../group-operations.ts';
 import {
   type GroupRecord,
@@ -17,7 +18,8 @@ interface GroupWithOffsets {
 }
 
 /**
- * Deletes the group unless it has members or offsets of a kept topic, and commits its restored offsets.
+ * Deletes the group unless it has members or offsets of a kept topic, and commits its restored offsets. It forgets those
+ * of the `knownTopics` that only former members have read.
  *
  * For the topics that its members subscribe to, it commits the log start offset instead, because a connected consumer
  * resumes there. A later offset would hide the records that the consumer has yet to process from the lag. Without a
@@ -25,12 +27,14 @@ interface GroupWithOffsets {
  * position, as during a rebalance.
  */
 export function resetGroup(
-  { groupId, group, store }: GroupWithOffsets,
+  { groupId, group, store, knownTopics }: GroupWithOffsets & { readonly knownTopics: readonly string[] },
   { topics, offsets, subscriptions, keptTopics }: GroupReset,
   decision: DecisionBuilder,
 ): void {
   // A share group is reset separately, because its state is in the share coordinator.
   if (group?.hasOffsets === false) return;
+  const present = group?.presentTopics?.();
+  const isSubscribedTo = (topic: string): boolean => present?.has(topic) ?? group?.isSubscribedTo(topic) ?? false;
   const committed = [...store.all(groupId)];
   const hasMembers = group !== undefined && group.checkDelete() !== 'NONE';
   const isKept = hasMembers || committed.some(({ topic }) => keptTopics.has(topic));
@@ -40,11 +44,11 @@ export function resetGroup(
   for (const offset of restored) want(offset);
   if (hasMembers) {
     // A group whose subscription is unknown claims every topic, even one with an illegal name.
-    const candidates = group.isSubscribedTo('')
+    const candidates = isSubscribedTo('')
       ? new Set([...committed, ...restored].map(({ topic }) => topic))
       : topics.keys();
     for (const topic of candidates) {
-      if (!group.isSubscribedTo(topic)) continue;
+      if (!isSubscribedTo(topic)) continue;
       for (const [partition, offset] of topics.get(topic)?.startOffsets.entries() ?? []) {
         want({ topic, partition, offset, metadata: '' });
       }
@@ -54,6 +58,9 @@ export function resetGroup(
   for (const { topic, partition } of committed) {
     if (keptTopics.has(topic) || (isKept && wanted.has(`${partition} ${topic}`))) continue;
     decision.records.push(newOffsetCommitTombstone({ groupId, topic, partition }));
+  }
+  for (const topic of isKept ? knownTopics : []) {
+    if (!keptTopics.has(topic) && !isSubscribedTo(topic)) decision.records.push(forgettingRecord(groupId, topic));
   }
   if (!isKept && group !== undefined) decision.records.push(...group.tombstones());
   if (!isKept && wanted.size > 0) restoreSubscription(groupId, subscriptions?.get(groupId) ?? [], decision);

@@ -9,7 +9,7 @@ import {
 import type { ListedMember } from '../../../coordinator/group/group-coordinator.ts';
 import type { ConnectionFate } from '../../../wire/connection-context.ts';
 import { requestError } from '../../client/request-errors.ts';
-import type { NodeOperation } from '../link/cluster-links.ts';
+import type { NodeOperation, TestkitNode } from '../link/cluster-links.ts';
 
 export type Participant = ListedMember | { readonly transactionalId: string };
 
@@ -42,13 +42,17 @@ export const listParticipants: NodeOperation<null, Coordinated[]> = {
   },
 };
 
+/** The sockets are polled between two iterations, so a connection that was closed just before the call is noticed. */
+export async function noticeClosedConnections({ timeBudget }: TestkitNode): Promise<void> {
+  await timeBudget.nextIteration();
+  await timeBudget.nextIteration();
+}
+
 /** Returns the uses of each key, and the `clientKey` of every open connection. */
 export const readPresence: NodeOperation<string[], { uses: Record<string, Use[]>; clients: string[] }> = {
   name: 'clients.presence',
   async run(node, keys) {
-    // The sockets are polled between two iterations, so a connection that was closed just before the call is noticed.
-    await node.timeBudget.nextIteration();
-    await node.timeBudget.nextIteration();
+    await noticeClosedConnections(node);
     const usesOf = (key: string): Use[] =>
       node
         .lasting(ClientPresence)

@@ -13,7 +13,7 @@ import { counted, quoted } from '../../../base/phrases.ts';
 import { isInternalTopic } from '../../../base/topic-name.ts';
 import type { Input } from '../../public/operations.ts';
 import { resetChaos } from '../chaos/cluster-chaos.ts';
-import { listParticipants } from '../clients/disconnected-clients.ts';
+import { listParticipants, noticeClosedConnections } from '../clients/disconnected-clients.ts';
 import { clearEvidence } from '../events/node-events.ts';
 import { resetKdc } from '../kdc/cluster-kdc.ts';
 import { callReachable, type NodeOperation, type TestkitNode } from '../link/cluster-links.ts';
@@ -107,8 +107,9 @@ export const prepareReset: NodeOperation<
   TopicReaders & { hasSnapshot: boolean; deletedEndOffsets: [string, number][] }
 > = {
   name: 'reset.prepare',
-  run(node, { snapshotId, restoredTopics }) {
+  async run(node, { snapshotId, restoredTopics }) {
     node.service(ClientHold).exemptFromPolicies(restoredTopics);
+    await noticeClosedConnections(node);
     return {
       hasSnapshot: node.service(SnapshotStore).get(snapshotId) !== undefined,
       deletedEndOffsets: [...node.partitions.deletedEndOffsets],

@@ -20,7 +20,15 @@ async function start() {
   await kafka.produce('orders', [{ value: 'kept' }]);
   await kafka.seek('billing', { topic: 'orders', to: 'latest' });
   const { home } = node.testkit.cluster;
-  const step = { key: 'reset', snapshotId, keptTopics: [], metadataOffset: 0, deletedEndOffsets: [], topics: [] };
+  const step = {
+    key: 'reset',
+    snapshotId,
+    keptTopics: [],
+    continued: [],
+    metadataOffset: 0,
+    deletedEndOffsets: [],
+    topics: [],
+  };
   return { kafka, home, step, hold: home.service(ClientHold) };
 }
 

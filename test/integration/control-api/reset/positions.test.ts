@@ -1,4 +1,5 @@
 // What a reset and emptyTopic do to the positions of consumers. test/compat/interventions has the same with real libraries.
+import { Kafka, logLevel } from 'kafkajs';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { Broker } from '../../../../src/index.ts';
 import { first } from '../../../support/clients/plain-client.ts';
@@ -120,4 +121,42 @@ it('forgets the topics of former members, also after a restart, unless they are 
   await heartbeat('service', 0, ['orders']);
   await kafka.reset();
   await kafka.waitFor({ group: 'billing', lag: 0, timeoutMs: 60_000 });
+});
+
+async function kafkajsMember(kafka, groupId, topic) {
+  const client = new Kafka({ brokers: [kafka.bootstrapServers], logLevel: logLevel.NOTHING });
+  const consumer = client.consumer({ groupId, maxWaitTimeInMs: 50, heartbeatInterval: 500 });
+  onTestFinished(() => consumer.disconnect());
+  await consumer.subscribe({ topic, fromBeginning: true });
+  await consumer.run({ eachMessage: async () => {} });
+  return consumer;
+}
+
+it('starts a topic at 0 if its consumer has disconnected just before the reset', async () => {
+  const kafka = await start();
+  for (let round = 0; round < 3; round++) {
+    expect(await write(kafka, 'orders', 'a')).toMatchObject([{ offset: 0 }]);
+    const consumer = await kafkajsMember(kafka, 'billing', 'orders');
+    await kafka.waitFor({ group: 'billing', lag: 0 });
+    await consumer.disconnect();
+    await kafka.reset({ deleteTopics: true });
+  }
+});
+
+it('forgets the topics of a member whose departure is still being rebalanced, but not those of a later one', async () => {
+  const kafka = await start({ topics: ['orders', { name: 'prices', records: [{ value: 'seed' }] }] });
+  await kafkajsMember(kafka, 'billing', 'orders');
+  const comeAndGo = async () => (await kafkajsMember(kafka, 'billing', 'prices')).disconnect();
+  const topicsWhenStable = async () => {
+    const { partitions } = await until(
+      () => kafka.group('billing'),
+      ({ state }) => state === 'Stable',
+    );
+    return partitions.map(({ topic }) => topic).sort();
+  };
+  await comeAndGo();
+  await kafka.reset();
+  expect(await topicsWhenStable()).toEqual(['orders']);
+  await comeAndGo();
+  expect(await topicsWhenStable()).toEqual(['orders', 'prices']);
 });
