@@ -8,11 +8,13 @@ import { TestkitError } from '../public/errors.ts';
 
 const DENIAL_ADVICE = 'Add an ACL that allows it, or log in as another user.';
 const STORAGE_ADVICE = "The broker's disk may be full or have failed. Its log has the reason.";
+/** This reason of the broker says less than the sentence that names the fault. */
+const UNNAMED_FAULT = / ENOSPC: a fault .*/;
 
 /** A failure that lasts until there is space on a broker's disk. */
 export class FullDiskError extends TestkitError {
   constructor(cause: TestkitError, disks: string) {
-    const facts = cause instanceof UnexplainedStorageError ? cause.facts : sentenceOf(cause);
+    const facts = cause instanceof UnexplainedStorageError ? cause.facts : sentenceOf(cause).replace(UNNAMED_FAULT, '');
     super(cause.code, `${facts} ${disks}`, { cause, ...(cause.kafkaError && { kafkaError: cause.kafkaError }) });
   }
 }

@@ -20,7 +20,7 @@ describe.each(['broker', 'processes'] as const)('on a %s with a full disk', (kin
     expect(await full.hits()).toBe(1);
     await expect(kafka.records('orders', awaited)).rejects.toThrow(cause);
     const { stderr } = await clientCli('--bootstrap', kafka.bootstrapServers)('produce orders refused');
-    expect(stderr).toContain('a fault has filled the disk');
+    expect(stderr).toContain(`KAFKA_STORAGE_ERROR. ${cause}`);
     await full.remove();
     await kafka.produce('orders', [{ value: 'accepted' }]);
     expect((await kafka.records('orders')).map((record) => record.text())).toEqual(['accepted']);
