@@ -88,9 +88,9 @@ function isLookup({ words: [name = '', action = ''], flags }: TypedCommand): boo
   return ADMIN_COMMANDS.includes(name) ? READING_ACTIONS.includes(action) : !RECORD_COMMANDS.includes(name);
 }
 
-/** A command that reads or writes records outlasts a broker's restart, unless its own timeout is shorter. */
+/** A command that reads records or events, or writes records, outlasts a broker's restart, unless its own timeout is shorter. */
 function retryMsOf({ words: [name = ''], flags: { timeout = OUTAGE_MAX_MS } }: TypedCommand): number {
-  const isLongRunning = RECORD_COMMANDS.includes(name) || name === 'verify';
+  const isLongRunning = RECORD_COMMANDS.includes(name) || name === 'verify' || name === 'events';
   return isLongRunning ? Math.max(RETRY_MS, Math.min(timeout, OUTAGE_MAX_MS)) : RETRY_MS;
 }
 

@@ -9,6 +9,7 @@ import { localTime } from '../terminal-format.ts';
 import { addExamples, type Select } from './client-command.ts';
 import type { Context } from './context.ts';
 import { given, INT32_MAX, oneOf, timeMs, wholeNumber } from './flag-values.ts';
+import { retryingBackend } from './http-backend.ts';
 import type { Output } from './output.ts';
 
 /** How long each request of `--follow` waits for an event. */
@@ -42,9 +43,11 @@ function collectKinds(text: string, kinds: readonly EventKind[] = []): EventKind
 }
 
 async function printEvents(
-  { http, output }: Context,
+  context: Context,
   { filter, follow, last }: { filter: EventOptions; follow: boolean; last: number | undefined },
 ): Promise<void> {
+  const { http, output } = context;
+  const poll = retryingBackend(context);
   let page = await http('events', { ...filter, ...given({ limit: last }) });
   if (page.events.length === 0) output.hint(follow ? 'Waiting for events. Press Ctrl-C to stop.' : 'No event matches.');
   if (page.dropped && last === undefined) output.hint('The broker has dropped older events.');
@@ -54,7 +57,7 @@ async function printEvents(
     if (output.isJson) await output.jsonLines(page.events.map((event) => JSON.stringify(event)));
     else await output.lines(eventLines(page.events, output));
     if (!follow || output.isClosed) return;
-    page = await http('events', { ...filter, after: page.cursor, waitMs: POLL_MS });
+    page = await poll('events', { ...filter, after: page.cursor, waitMs: POLL_MS });
     if (page.dropped) output.warn('the broker dropped some events before they could be read.');
   }
 }

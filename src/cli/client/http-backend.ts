@@ -19,11 +19,26 @@ export interface HttpBackendOptions {
 
 export function httpBackend(options: HttpBackendOptions): Backend {
   const { session } = options;
-  const { control } = options.properties;
-  const backend = remoteBackend(
-    control ? new ApiClient({ ...control, timer: systemTimer, warn: session.warn }) : brokerApiClient(options),
-  );
+  const backend = undiagnosedBackend(options);
   return async (name, input) => withKafkaDiagnosis(session, backend(name, input, session.signal));
+}
+
+/** Repeats a call while the broker restarts. It is for calls that only read, after one has proved the settings. */
+export function retryingBackend(options: HttpBackendOptions): Backend {
+  const { client, signal } = options.session;
+  const backend = undiagnosedBackend(options);
+  const asRetriable = (cause: unknown): never => {
+    const isStopping = cause instanceof TestkitError && cause.code === 'OTTLA_NOT_RUNNING';
+    throw isStopping ? new TestkitError('OTTLA_UNREACHABLE', cause.message, { cause }) : cause;
+  };
+  return (name, input) => client.retrying(() => backend(name, input, signal).catch(asRetriable));
+}
+
+function undiagnosedBackend(options: HttpBackendOptions): Backend {
+  const { control } = options.properties;
+  return remoteBackend(
+    control ? new ApiClient({ ...control, timer: systemTimer, warn: options.session.warn }) : brokerApiClient(options),
+  );
 }
 
 export function brokerApiClient({ bootstrap, properties, session }: HttpBackendOptions): ApiClient {

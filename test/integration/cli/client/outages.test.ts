@@ -1,4 +1,4 @@
-import { PassThrough } from 'node:stream';
+import { PassThrough, Writable } from 'node:stream';
 import { expect, it } from 'vitest';
 import { clientCli, outputOf } from '../../../support/clients/client-cli.ts';
 import { startTestkit } from '../../../support/clusters/front-ends.ts';
@@ -34,4 +34,25 @@ it('writes and reads each record once, although the only broker that the command
   await Promise.all([outputOf(producing), outputOf(consuming)]);
   expect(printed).toBe('before\nafter\n');
   expect(await kafka.records('lines')).toHaveLength(2);
+});
+
+it.each(['a crash', 'a shutdown'])('follows the events of a broker that returns after %s', async (stop) => {
+  const kafka = await startTestkit('cluster');
+  await kafka.createTopic('before');
+  const { nodeId, host, port } = (await kafka.describeCluster()).brokers.at(-1)!;
+  const topics: string[] = [];
+  const stdout = new Writable({
+    write(chunk, _, done) {
+      topics.push(JSON.parse(chunk).topic);
+      done(topics.length === 1 ? null : Object.assign(new Error('closed'), { code: 'EPIPE' }));
+    },
+  });
+  const following = clientCli('--bootstrap', `${host}:${port}`)('events -f --json --kind topic-created', { stdout });
+  await until(() => topics.length === 1);
+
+  if (stop === 'a crash') await kafka.kill(nodeId);
+  await kafka.restart(nodeId);
+  await kafka.createTopic('after');
+  await outputOf(following);
+  expect(topics).toEqual(['before', 'after']);
 });
