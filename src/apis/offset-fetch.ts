@@ -14,6 +14,7 @@ import type { LogBoundaries } from '../base/log-boundaries.ts';
 import type { SliceBudget } from '../base/steps.ts';
 import { type Uuid, ZERO_UUID } from '../base/uuid.ts';
 import type { GroupCoordinator, OffsetFetchResult } from '../coordinator/group/group-coordinator.ts';
+import type { ContinuedTopics } from '../replication/continued-topics.ts';
 import type { InputOf } from '../wire/codec.ts';
 import { type ErrorName, errorCode } from '../wire/errors.ts';
 import { type OffsetFetchRequest, offsetFetchRequest, offsetFetchResponse } from '../wire/schema/offset-fetch.ts';
@@ -30,6 +31,7 @@ export interface OffsetFetchServices {
   readonly timeBudget: SliceBudget;
   readonly habits?: Pick<ClientHabits, 'habitOf'>;
   readonly boundaries?: Pick<LogBoundaries, 'find'>;
+  readonly continuedTopics?: Pick<ContinuedTopics, 'startOf'>;
 }
 
 type Response = InputOf<typeof offsetFetchResponse>;
@@ -128,8 +130,9 @@ async function fetchGroup(
   const topicResults: ResponseTopics[number][] = [];
   const visible =
     group.topics === null ? visibleItems(permissions, 'TOPIC', result.topics, ({ name }) => name) : result.topics;
-  const redirects = group.topics !== null && checksCommittedOffsets(context.connection.clientSoftwareName);
-  for (const topic of redirects ? visible.map((each) => pastEmptied(services, each)) : visible) {
+  for (const stored of visible) {
+    // A consumer names its partitions, unlike a tool that lists a group's offsets.
+    const topic = group.topics === null ? stored : redirected(services, group.groupId, stored, context);
     if (topic.partitions.some(({ committedOffset, error }) => committedOffset < 0 && error === 'NONE')) {
       const habit = services.habits?.habitOf(context, topic.name);
       if (habit) habit.foundNoCommit = true;
@@ -142,13 +145,24 @@ async function fetchGroup(
   return { groupId: group.groupId, topics: topicResults.concat(refused), errorCode: errorCode('NONE') };
 }
 
-/** Redirects a consumer that would not fetch the records that a reset or `emptyTopic` has deleted. */
-function pastEmptied({ metadata, boundaries }: OffsetFetchServices, topic: FetchedTopic): FetchedTopic {
+/** Moves a consumer that its reset policy would make skip the records that follow a reset or `emptyTopic`. */
+function redirected(
+  { metadata, boundaries, continuedTopics }: OffsetFetchServices,
+  groupId: string,
+  topic: FetchedTopic,
+  { connection }: RequestContext,
+): FetchedTopic {
   const topicId = metadata.image.topicsByName.get(topic.name)?.topicId ?? ZERO_UUID;
+  const startOffset = continuedTopics?.startOf(groupId, topic.name, topicId);
+  const checksOffsets = checksCommittedOffsets(connection.clientSoftwareName);
+  if (startOffset === undefined && !checksOffsets) return topic;
+
   const partitions = topic.partitions.map((fetched) => {
-    const endOffset = boundaries?.find('emptied', topicId, fetched.partition)?.endOffset ?? 0;
-    const isBehind = fetched.committedOffset >= 0 && fetched.committedOffset < endOffset;
-    return isBehind ? { ...fetched, committedOffset: endOffset, committedLeaderEpoch: -1 } : fetched;
+    const { partition, committedOffset, error } = fetched;
+    const emptied = checksOffsets && committedOffset >= 0 ? boundaries?.find('emptied', topicId, partition) : undefined;
+    const offsetMin = Math.max(emptied?.endOffset ?? -1, startOffset ?? -1);
+    const isMoved = error === 'NONE' && committedOffset < offsetMin;
+    return isMoved ? { ...fetched, committedOffset: offsetMin, committedLeaderEpoch: -1 } : fetched;
   });
   return { ...topic, partitions };
 }

@@ -66,6 +66,7 @@ import { RemoteTransactions } from '../peers/remote-transactions.ts';
 import { emulatedDispatch } from '../releases/emulation/apis/emulated-dispatch.ts';
 import { emulatedRelease } from '../releases/emulation/emulated-release.ts';
 import { isBefore, usesZooKeeper } from '../releases/emulation/tables/releases.ts';
+import { ContinuedTopics } from '../replication/continued-topics.ts';
 import type { FetchSessionCache } from '../replication/fetch-session-cache.ts';
 import type { HostedPartitions } from '../replication/hosted-partitions.ts';
 import { nearestReplica } from '../replication/nearest-replica.ts';
@@ -235,6 +236,7 @@ export function newBrokerApis(options: BrokerApisOptions, parts: ServingParts): 
     sparedClients,
     fetchNotes,
     boundaries: options.ages.boundaries,
+    continuedTopics: options.lasting(ContinuedTopics),
     waitForNewTopics: (entries) =>
       waitForNewTopics(
         { partitions: parts.partitions, timer: options.timer, hasPeers: () => image().brokers.size > 1 },

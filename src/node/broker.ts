@@ -354,6 +354,7 @@ export class BrokerParts {
   async publish(changes: MetadataChanges, image: MetadataImage): Promise<void> {
     this.#image = image;
     this.#applyConfigs(changes);
+    this.#options.lasting(ContinuedTopics).topicsCreated(changes.createdTopics);
     if (changes.clientQuotasChanged) this.#options.quotas.update(image.clientQuotas.values());
     // `apply` usually returns no promise, in which case the rest of this method runs synchronously.
     const applied = this.#partitions.apply(changes);
@@ -367,27 +368,10 @@ export class BrokerParts {
     if (this.#groupServices !== null || changes.createdTopics.some(({ name }) => isInternalTopic(name))) {
       this.#services.coordinators.topicsChanged(changes, image);
     }
-    this.#continueGroups(changes);
     const { events, config, brokerEpoch, elections } = this.#options;
     const allowsUncleanElection = (topic: string) => this.#topicSettings.of(topic).uncleanLeaderElectionEnable;
     const reporter = { brokerId: config.nodeId, brokerEpoch: brokerEpoch(), allowsUncleanElection, elections };
     reportLeaderChanges(events, reporter, changes, image);
-  }
-
-  /** Without an offset, a member with `auto.offset.reset=latest` would skip the first records of a topic that a reset deleted. */
-  #continueGroups({ changedPartitions }: MetadataChanges): void {
-    const continued = this.#options.lasting(ContinuedTopics);
-    for (const {
-      topic: { name, topicId },
-      partition,
-      previous,
-    } of changedPartitions) {
-      const { groupIds = [], offset = 0 } = (previous === null && continued.find(name, topicId)) || {};
-      for (const groupId of groupIds) {
-        const start = { topic: name, topicId, partition, offset };
-        void this.#services.coordinators.groups.shards.submit(groupId, { kind: 'continueGroup', groupId, start });
-      }
-    }
   }
 
   /** Fast rejoin is part of the control API, so it is loaded only when some member has disconnected. */
@@ -553,8 +537,7 @@ export class BrokerParts {
       store: coordinators.shareState,
       deadLetters,
       settingsOf: shareDeliverySettings(brokerConfig, () => this.#image),
-      isContinued: (groupId, topic, topicId) =>
-        this.#options.lasting(ContinuedTopics).find(topic, topicId)?.groupIds.includes(groupId) === true,
+      continuedTopics: this.#options.lasting(ContinuedTopics),
       onStart: (start, isAtLatest) => this.#options.lasting(GroupNotes).shareLoaded(start, isAtLatest),
       sessionsMax: config.number('group.share.max.share.sessions'),
       clock,

@@ -1,10 +1,12 @@
 /** What the delivery to share consumers needs from the rest of the broker. */
+
 import type { BufferPool } from '../base/buffer-pool.ts';
 import type { Clock, Timer } from '../base/clock.ts';
 import type { EventSink } from '../base/event-log.ts';
 import type { Logger } from '../base/logger.ts';
 import type { SliceBudget } from '../base/steps.ts';
 import type { ShareStateStore } from '../coordinator/share-state/share-state.ts';
+import type { ContinuedTopics } from '../replication/continued-topics.ts';
 import type { PartitionLookup } from '../replication/partition-lookup.ts';
 import type { DeadLetters } from './dead-letters.ts';
 import type { ShareSettings } from './share-settings.ts';
@@ -16,8 +18,7 @@ export interface ShareDependencies {
   readonly settingsOf: (groupId: string) => ShareSettings;
   /** `group.share.max.share.sessions` */
   readonly sessionsMax: number;
-  /** Whether the group was reading a topic of this name that a reset deleted. It then gets the new one from its start. */
-  readonly isContinued?: (groupId: string, topic: string, topicId: string) => boolean;
+  readonly continuedTopics?: Pick<ContinuedTopics, 'startOf'>;
   /** Reports where a group continues. The offset is -1 if it has none yet. */
   readonly onStart?: (
     start: { groupId: string; topicId: string; partition: number; offset: number },

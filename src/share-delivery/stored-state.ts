@@ -83,10 +83,11 @@ export class StoredState {
   }
 
   async #resetOffset(): Promise<Offset | ErrorName> {
-    const { settingsOf, clock } = this.#dependencies;
-    const { offsetReset } = settingsOf(this.#key.groupId);
-    const readsAll = this.#dependencies.isContinued?.(this.#key.groupId, this.#log.topic, this.#key.topicId);
-    if (offsetReset === 'earliest' || readsAll) return this.#offsetAt(earliestTimestamp);
+    const { settingsOf, clock, continuedTopics } = this.#dependencies;
+    const { groupId, topicId } = this.#key;
+    const { offsetReset } = settingsOf(groupId);
+    const isContinued = continuedTopics?.startOf(groupId, this.#log.topic, topicId) !== undefined;
+    if (offsetReset === 'earliest' || isContinued) return this.#offsetAt(earliestTimestamp);
     // The end is looked up first, so that a record that arrives during the search by time is not skipped.
     const endOffset = await this.#offsetAt(latestTimestamp);
     if (offsetReset === 'latest') {

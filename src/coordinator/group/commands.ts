@@ -112,8 +112,6 @@ export interface RestoredOffset {
   readonly metadata: string;
 }
 
-export type PartitionStart = Omit<RestoredOffset, 'metadata'> & { readonly topicId: Uuid };
-
 export interface GroupReset {
   /** The topics that were emptied, with the new log start offset of each partition. */
   readonly topics: ReadonlyMap<string, { readonly topicId: Uuid; readonly startOffsets: readonly Offset[] }>;
@@ -146,7 +144,6 @@ export type GroupCommand =
   | { readonly kind: 'restoreSubscription'; readonly groupId: string; readonly topics: readonly string[] }
   | { readonly kind: 'forgetTopics'; readonly names: readonly string[] }
   | { readonly kind: 'resetGroups'; readonly groupIds: readonly string[]; readonly reset: GroupReset }
-  | { readonly kind: 'continueGroup'; readonly groupId: string; readonly start: PartitionStart }
   | {
       readonly kind: 'topicsDeleted';
       /** The groups whose offsets are removed. If this field is absent, the command covers all groups of the shard. */
@@ -231,7 +228,6 @@ export interface GroupResponses extends ShareResponses, StreamsResponses {
   deleteOffsets: OffsetDeleteResult;
   deleteGroups: readonly DeletedGroup[];
   resetGroups: null;
-  continueGroup: null;
   restoreSubscription: null;
   forgetTopics: null;
   topicsDeleted: null;

@@ -43,7 +43,7 @@ import { GroupStore } from './group-store.ts';
 import { type AssignedMember, assignedMember } from './member-assignments.ts';
 import { isRecordOf } from './modern/modern-records.ts';
 import { GroupOffsets } from './offsets/group-offsets.ts';
-import { continueGroup, resetGroup, restoreSubscription } from './offsets/group-reset.ts';
+import { resetGroup, restoreSubscription } from './offsets/group-reset.ts';
 import { OffsetExpiry } from './offsets/offset-expiry.ts';
 import { OffsetStore } from './offsets/offset-store.ts';
 import { isShareCommand } from './share/share-commands.ts';
@@ -172,11 +172,6 @@ export class GroupShard implements CoordinatorShard<GroupCommand, GroupResponse,
           resetGroup({ groupId, group, store: this.#offsets, knownTopics }, command.reset, decision);
         }
         return decision.build(null, true);
-      case 'continueGroup': {
-        const { groupId, start } = command;
-        continueGroup({ groupId, group: this.#lookup.forWrite(groupId), store: this.#offsets }, start, decision);
-        return decision.build(null);
-      }
       case 'restoreSubscription':
         if (this.#lookup.forWrite(command.groupId) === undefined)
           restoreSubscription(command.groupId, command.topics, decision);

@@ -1,14 +1,9 @@
 /** Returns groups to a snapshot, for the control API's reset. */
-import type { DecisionBuilder, GroupReset, PartitionStart, RestoredOffset } from '../commands.ts';
+import type { DecisionBuilder, GroupReset, RestoredOffset } from '../commands.ts';
 import { writeSubscription } from '../consumer/embedded-protocol.ts';
 import { forgettingRecord } from '../former-topics.ts';
 import type { GroupOperations } from '../group-operations.ts';
-import {
-  type GroupRecord,
-  newGroupMetadataRecord,
-  newOffsetCommitRecord,
-  newOffsetCommitTombstone,
-} from '../group-records.ts';
+import { newGroupMetadataRecord, newOffsetCommitRecord, newOffsetCommitTombstone } from '../group-records.ts';
 import type { OffsetStore } from './offset-store.ts';
 
 interface GroupWithOffsets {
@@ -68,28 +63,9 @@ export function resetGroup(
     const { topicId } = topics.get(topic)!;
     const current = isKept ? store.get(groupId, topic, partition) : undefined;
     if (current?.committedOffset === offset && current.metadata === metadata && current.topicId === topicId) continue;
-    decision.records.push(commitRecord(groupId, { topic, topicId, partition, offset, metadata }, decision.nowMs));
+    const value = { offset, leaderEpoch: -1, metadata, commitTimestamp: decision.nowMs, expireTimestamp: -1, topicId };
+    decision.records.push(newOffsetCommitRecord({ groupId, topic, partition, value }));
   }
-}
-
-/** Completes the reset for a topic that it deleted, and that was created again while the group's members subscribe to it. */
-export function continueGroup(
-  { groupId, group, store }: GroupWithOffsets,
-  start: PartitionStart,
-  decision: DecisionBuilder,
-): void {
-  if (group?.hasOffsets !== true || group.checkDelete() === 'NONE' || !group.isSubscribedTo(start.topic)) return;
-  if (store.get(groupId, start.topic, start.partition)?.topicId === start.topicId) return;
-  decision.records.push(commitRecord(groupId, { ...start, metadata: '' }, decision.nowMs));
-}
-
-function commitRecord(
-  groupId: string,
-  { topic, topicId, partition, offset, metadata }: PartitionStart & RestoredOffset,
-  nowMs: number,
-): GroupRecord {
-  const value = { offset, leaderEpoch: -1, metadata, commitTimestamp: nowMs, expireTimestamp: -1, topicId };
-  return newOffsetCommitRecord({ groupId, topic, partition, value });
 }
 
 /**
