@@ -1,6 +1,7 @@
 // The errors that the table allows are those that the same deletions cause on Apache Kafka.
 import { type Admin, Kafka, logLevel, Partitioners, type Producer } from 'kafkajs';
-import { afterAll, beforeAll, describe, test } from 'vitest';
+import { afterAll, beforeAll, describe, onTestFinished, test, vi } from 'vitest';
+import { PlainClient } from '../../support/clients/plain-client.ts';
 import { type RunningBroker, startApacheKafka } from '../../support/clusters/brokers.ts';
 import { prepareJava, suiteTitle, toolsOf } from '../../support/toolchain.ts';
 import { until } from '../../support/until.ts';
@@ -49,8 +50,14 @@ describe.skipIf(java.kind === 'missing')(suiteTitle('on Apache Kafka', java), ()
   test.each(LIBRARIES.filter(({ failsWithTopic }) => failsWithTopic))(
     '$name fails if its topic is deleted',
     async (library) => {
-      const { rows } = await startReading(library, 'deleted', ({ when }) => when === 'running');
+      const { rows } = await startReading(
+        library,
+        'deleted',
+        ({ way, when }) => when === 'running' && library.failsWithTopic.includes(way),
+      );
       await admin.deleteTopics({ topics: rows.map(({ topic }) => topic) });
+      // Some fail only while the topic is missing, and others only when it is back.
+      await vi.waitUntil(() => rows.every(({ errors }) => errors.size > 0), { timeout: 10_000 }).catch(() => {});
       await until(() =>
         create(rows).then(
           () => true,
@@ -65,11 +72,14 @@ describe.skipIf(java.kind === 'missing')(suiteTitle('on Apache Kafka', java), ()
     '$name fails below the start of the log',
     async (library) => {
       const { rows, processes } = await startReading(library, 'trimmed', ({ when }) => when === 'behind');
+      const client = await PlainClient.open(broker.bootstrap);
+      onTestFinished(() => client.close());
       // The suspended consumers may still get the first batch, with the fetch that was waiting.
       for (const { child } of processes) child.kill('SIGSTOP');
       for (const row of rows) {
         for (let batch = 0; batch < 5; batch++) await write(row, 2);
-        await admin.deleteTopicRecords({ topic: row.topic, partitions: [{ partition: 0, offset: '11' }] });
+        const topics = [{ name: row.topic, partitions: [{ partitionIndex: 0, offset: -1 }] }];
+        await client.send('DeleteRecords', 2, { topics, timeoutMs: 30_000 });
       }
       for (const { child } of processes) child.kill('SIGCONT');
       await allFail(rows);

@@ -8,7 +8,7 @@ async function readKafkajs({ topic, reset, when }, report) {
   const { Kafka, logLevel } = library.default;
   const kafka = new Kafka({
     clientId: when,
-    brokers: [address],
+    brokers: address.split(','),
     connectionTimeout: 30_000,
     logLevel: logLevel.NOTHING,
   });
@@ -20,7 +20,7 @@ async function readKafkajs({ topic, reset, when }, report) {
 
 /** It reads in a group even if the application chooses the offsets. */
 async function readPlatformatic({ topic, way, reset, when, count }, report) {
-  const consumer = new library.Consumer({ clientId: when, bootstrapBrokers: [address], groupId: topic });
+  const consumer = new library.Consumer({ clientId: when, bootstrapBrokers: address.split(','), groupId: topic });
   const offsets = Array.from({ length: count }, (_, partition) => ({
     topic,
     partition,

@@ -38,27 +38,29 @@ async function kcat() {
   return toolchain.kind === 'missing' ? toolchain : { kind: 'ready', tools };
 }
 
+const BOTH = ['group', 'assigned'];
+
 /**
- * The consumers that report an error on Apache Kafka too, as apache-kafka.test.ts shows. With `failsWithTopic`, a running
- * consumer does when its topic is deleted. With `failsBelowStart`, a consumer does at a position below the log's start.
+ * The consumers that report an error on Apache Kafka too, as apache-kafka.test.ts shows. Those in `failsWithTopic` do
+ * when their topic is deleted. With `failsBelowStart`, a consumer does at a position below the log's start.
  */
 export const LIBRARIES = [
   { name: 'kafkajs', prepare: () => node('kafkajs'), ways: ['group'] },
-  { name: 'platformatic', prepare: () => node('@platformatic/kafka'), failsWithTopic: true },
+  { name: 'platformatic', prepare: () => node('@platformatic/kafka'), failsWithTopic: BOTH },
   { name: 'librdkafka', prepare: () => python('confluent_kafka'), ways: ['group', 'kip848', 'assigned'] },
-  { name: 'kcat', prepare: kcat },
+  { name: 'kcat', prepare: kcat, failsWithTopic: ['assigned'] },
   { name: 'kafka-python', prepare: () => python('kafka') },
   { name: 'aiokafka', prepare: () => python('aiokafka', 'check-libraries') },
-  { name: 'franz-go', prepare: () => go('franz-go'), failsWithTopic: true },
+  { name: 'franz-go', prepare: () => go('franz-go'), failsWithTopic: BOTH },
   { name: 'kafka-go', prepare: () => go('kafka-go'), waitsBeyondEnd: true },
-  { name: 'sarama', prepare: () => go('sarama'), failsWithTopic: true, failsBelowStart: true },
+  { name: 'sarama', prepare: () => go('sarama'), failsWithTopic: BOTH, failsBelowStart: true },
   { name: 'Java', prepare: java, ways: ['group', 'kip848', 'assigned'] },
   {
     name: 'GlobalKTable',
     prepare: java,
     ways: ['global'],
     resets: ['earliest'],
-    failsWithTopic: true,
+    failsWithTopic: ['global'],
     failsBelowStart: true,
   },
-].map((library) => ({ ways: ['group', 'assigned'], resets: ['earliest', 'latest'], ...library }));
+].map((library) => ({ ways: BOTH, resets: ['earliest', 'latest'], ...library }));

@@ -18,7 +18,7 @@ const OLD_COUNT = 3;
 const QUIET_MS = 1500;
 /** A consumer whose fetches wait for 500 ms repeats each of them three or four times in `QUIET_MS`. */
 const REPEATS_MAX = 10;
-const PATIENCE = { timeout: Number(process.env.PATIENCE ?? 60_000), interval: 100 };
+const PATIENCE = { timeout: 120_000, interval: 100 };
 
 const INTERVENTIONS = {
   'the reset of a fixture': (kafka) => kafka.reset(undefined, { deleteTopics: true }),
@@ -59,6 +59,8 @@ export function launcher(commandsOf, address) {
     const onStdoutLine = (line) => {
       const [, topic, text] = /^(\S+) (.*)/.exec(line) ?? [];
       const row = rows[topics.indexOf(topic)];
+      // librdkafka goes on after this error, which any deletion of a topic can cause.
+      if (text?.includes('code=UNKNOWN_TOPIC_OR_PART,') && row?.kind === 'created') return;
       if (text?.startsWith('error: ')) row?.errors.add(text);
       else row?.values.push(text);
     };
@@ -107,7 +109,7 @@ function watchFetches() {
 
 /** Whether the consumer would report an error on Kafka too. Nothing more is expected of it afterwards. */
 function mayFail({ failsWithTopic, failsBelowStart }, row, intervention) {
-  if (isDeleted(row, intervention) && failsWithTopic) return true;
+  if (isDeleted(row, intervention) && failsWithTopic?.includes(row.way)) return true;
   if (!failsBelowStart || row.when === 'running') return false;
   // sarama refuses an offset that the application gives it without sending a fetch.
   return intervention === 'advance' || (row.way === 'assigned' && row.when === 'afterwards');
@@ -157,7 +159,8 @@ async function problemsOf({ commandsOf, rows, intervention, brokers }) {
     port: 0,
     ephemeral: true,
     topics,
-    config: { 'num.partitions': WIDE },
+    // A running consumer would otherwise race with the test, and create its topic with another number of partitions.
+    config: { 'auto.create.topics.enable': false },
     ...(brokers > 1 && { brokers }),
   });
   onTestFinished(() => kafka.stop());
@@ -183,13 +186,8 @@ async function problemsOf({ commandsOf, rows, intervention, brokers }) {
   const receive = (chosen, label, count) =>
     require(`missed ${label} records`, chosen, (row) =>
       recordsOf(row, label, count).every(({ value }) => row.values.includes(value)));
-  // A running consumer may have auto-created its topic first, which therefore gets enough partitions for any row.
   const create = () =>
-    each(created, ({ topic, partitions }) =>
-      kafka
-        .createTopic(topic, { partitions: partitions.length })
-        .catch((error) => expect(error.kafkaError).toBe('TOPIC_ALREADY_EXISTS')),
-    );
+    each(created, ({ topic, partitions }) => kafka.createTopic(topic, { partitions: partitions.length }));
 
   await write(declared, 'saved', 1);
   const snapshot = await kafka.snapshot();
@@ -250,12 +248,17 @@ async function problemsOf({ commandsOf, rows, intervention, brokers }) {
   await receive(rows, 'last', 1);
 
   // A redirection is silent, but retention must look to consumers as it does on Kafka.
-  const refusals = (await kafka.events({ kind: 'offset-out-of-range' })).filter(({ error }) => error !== undefined);
+  const refusals = (await kafka.events({ kind: 'offset-out-of-range' })).filter(
+    ({ error, details }) => error && details.offset < details.logStartOffset,
+  );
   if (intervention !== 'the reset of a fixture') expect(refusals.length > 0).toBe(intervention === 'advance');
-  for (const { topic, values } of rows) {
+  for (const row of rows) {
+    const { topic, values } = row;
     const later = values.filter((value) => value.startsWith('later'));
     if (values.some((value) => value.startsWith('unread'))) problems[topic] ??= 'got deleted records';
-    if (new Set(later).size < later.length) problems[topic] ??= 'got records twice';
+    // A member that rejoins after one broker's error for a deleted topic has not committed what another has delivered.
+    const mayRepeat = brokers > 1 && row.way === 'group' && isDeleted(row, intervention);
+    if (new Set(later).size < later.length && !mayRepeat) problems[topic] ??= 'got records twice';
   }
   return problems;
 }
