@@ -10,6 +10,7 @@ interface GroupWithOffsets {
   readonly groupId: string;
   readonly group: GroupOperations | undefined;
   readonly store: OffsetStore;
+  readonly knownTopics: readonly string[];
 }
 
 /**
@@ -22,17 +23,21 @@ interface GroupWithOffsets {
  * position, as during a rebalance.
  */
 export function resetGroup(
-  { groupId, group, store, knownTopics }: GroupWithOffsets & { readonly knownTopics: readonly string[] },
+  { groupId, group, store, knownTopics }: GroupWithOffsets,
   { topics, offsets, subscriptions, keptTopics }: GroupReset,
   decision: DecisionBuilder,
 ): void {
-  // A share group is reset separately, because its state is in the share coordinator.
-  if (group?.hasOffsets === false) return;
   const present = group?.presentTopics?.();
   const isSubscribedTo = (topic: string): boolean => present?.has(topic) ?? group?.isSubscribedTo(topic) ?? false;
   const committed = [...store.all(groupId)];
   const hasMembers = group !== undefined && group.checkDelete() !== 'NONE';
   const isKept = hasMembers || committed.some(({ topic }) => keptTopics.has(topic));
+  for (const topic of isKept ? knownTopics : []) {
+    if (!keptTopics.has(topic) && !isSubscribedTo(topic)) decision.records.push(forgettingRecord(groupId, topic));
+  }
+  // The rest of a share group is reset separately, because its state is in the share coordinator.
+  if (group?.hasOffsets === false) return;
+
   const wanted = new Map<string, RestoredOffset>();
   const want = (offset: RestoredOffset): void => void wanted.set(`${offset.partition} ${offset.topic}`, offset);
   const restored = offsets.get(groupId) ?? [];
@@ -53,9 +58,6 @@ export function resetGroup(
   for (const { topic, partition } of committed) {
     if (keptTopics.has(topic) || (isKept && wanted.has(`${partition} ${topic}`))) continue;
     decision.records.push(newOffsetCommitTombstone({ groupId, topic, partition }));
-  }
-  for (const topic of isKept ? knownTopics : []) {
-    if (!keptTopics.has(topic) && !isSubscribedTo(topic)) decision.records.push(forgettingRecord(groupId, topic));
   }
   if (!isKept && group !== undefined) decision.records.push(...group.tombstones());
   if (!isKept && wanted.size > 0) restoreSubscription(groupId, subscriptions?.get(groupId) ?? [], decision);

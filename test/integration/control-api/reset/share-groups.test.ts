@@ -94,6 +94,16 @@ describe.each(['broker', 'cluster'] as const)('share groups on a %s', (kind) => 
     ).toEqual([[offset, offset, 1]]);
   });
 
+  it('forgets the topics of a former member', async () => {
+    await join();
+    const request = { groupId: 'workers', memberId: 'helper', subscribedTopicNames: ['other'] };
+    const helper = new ShareMember(await coordinator(), request);
+    await helper.untilAssigned(2);
+    await helper.heartbeat(-1);
+    await kafka.reset();
+    expect((await kafka.group('workers')).partitions.map(({ topic }) => topic)).toEqual(['jobs']);
+  });
+
   it('keeps the locks and the position of a group in a kept topic, even after its members have left', async () => {
     const { member, session, base } = await consume('accepted', 'held');
     await session.acknowledge([[base, base, 'accept']]);
