@@ -17,7 +17,7 @@
  * Record batches are sent as they are read from the log, without being parsed.
  */
 
-import { ignoresEmptyBatches, isOwnClient } from '../base/client-traits.ts';
+import { isOwnClient, misreadsEmptyBatches } from '../base/client-traits.ts';
 import type { TimerHandle } from '../base/clock.ts';
 import {
   type FetchIsolation,
@@ -108,7 +108,7 @@ function readOrWait(services: FetchServices, call: Call, selection: Selection): 
     maxBytes,
     partitions: readable,
     growing: tracked,
-    needsMarker: ignoresEmptyBatches(context),
+    needsMarker: misreadsEmptyBatches(context),
     preferredReplica: isConsumer ? redirection(services, call) : undefined,
   });
 }

@@ -71,9 +71,13 @@ export function exposesFetches(fetch: ClientRequest, sessionId: number): boolean
   return name === 'sarama' || name === 'kgo';
 }
 
-/** Whether the client may be kafkajs, whose position passes a transaction marker, but not a batch without records. */
-export function ignoresEmptyBatches(fetch: ClientRequest): boolean {
-  return isUnnamed(fetch) && fetch.apiVersion === KAFKAJS.fetch;
+/**
+ * Whether a response with only an empty batch goes wrong for the client, but one with a transaction marker does not.
+ * kafkajs keeps its position. librdkafka doubles its fetch size each time, and then reports a record that is too large.
+ * Other clients get no marker, because kafka-go and older releases of kafka-python deliver it as a record.
+ */
+export function misreadsEmptyBatches(fetch: ClientRequest): boolean {
+  return isUnnamed(fetch) ? fetch.apiVersion === KAFKAJS.fetch : isLibrdkafka(fetch.connection.clientSoftwareName);
 }
 
 /** sarama compares a committed offset with the log's start, and resets it without a fetch if it is lower. */
