@@ -1,5 +1,5 @@
 // A broker stops between the metadata of a new topic and its logs. No record was lost, so the next start does not warn.
-import { existsSync, rmSync } from 'node:fs';
+import { existsSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { Broker } from '../../src/index.ts';
@@ -38,6 +38,16 @@ test.each(['SIGINT', 'SIGKILL'] as const)('%s during the first start', async (si
   const { dataDir, interrupt } = await start(`--topic=wide:${PARTITIONS}`);
   await interrupt(signal);
   expect(await warningsOfNextStart(dataDir)).toEqual([]);
+});
+
+test('a folder that was created, but not yet filled', async () => {
+  const { dataDir, interrupt } = await start(`--topic=wide:${PARTITIONS}`);
+  await interrupt('SIGKILL');
+  const last = join(dataDir, `wide-${PARTITIONS - 1}`);
+  rmSync(last, { recursive: true, force: true });
+  mkdirSync(last);
+  writeFileSync(join(last, 'partition.metadata'), '');
+  expect(await warningsOfNextStart(dataDir)).not.toContainEqual(expect.objectContaining({ directory: last }));
 });
 
 test('after SIGKILL during a creation, only a log that was deleted is reported', async () => {

@@ -119,7 +119,15 @@ export class FolderChanges {
     }
     const renamedTo = this.#uniqueName({ topic, partition }, 'stray');
     const cause = topicId === ZERO_UUID ? { reason: 'its partition.metadata is missing or empty' } : { topicId };
-    logger.warn('marked a log as stray: it is not in the cluster metadata', { directory, ...cause, renamedTo });
+    // A crash during the creation of a log leaves a folder without any content.
+    const isUnused =
+      topicId === ZERO_UUID &&
+      fileSystem.list(directory).every((name) => fileSystem.stat(`${directory}/${name}`).size === 0);
+    logger[isUnused ? 'info' : 'warn']('marked a log as stray: it is not in the cluster metadata', {
+      directory,
+      ...cause,
+      renamedTo,
+    });
     moveLogAway(fileSystem, directory, `${this.#path}/${renamedTo}`);
   }
 
