@@ -31,13 +31,13 @@ describe.each(releases.filter((name) => name !== '5dc382f'))('the snapshot that 
     expect(await kafka.brokerConfigs('all')).toContainEqual(
       expect.objectContaining({ name: 'log.retention.ms', value: '172800000' }),
     );
-    // These exports have no subscriptions, so the partition without an offset counts too.
+    // In an older export, which has no subscriptions, the partition without an offset counts too.
+    const uncommitted = JSON.stringify(from).includes('"subscription"')
+      ? []
+      : [{ partition: 1, committedOffset: null, lag: 1 }];
     expect(await kafka.group('billing')).toMatchObject({
-      partitions: [
-        { partition: 0, committedOffset: 1, lag: 1 },
-        { partition: 1, committedOffset: null, lag: 1 },
-      ],
-      lag: 2,
+      partitions: [{ partition: 0, committedOffset: 1, lag: 1 }, ...uncommitted],
+      lag: 1 + uncommitted.length,
     });
     expect(await kafka.group('workers')).toMatchObject({
       type: 'share',

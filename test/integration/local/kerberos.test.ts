@@ -155,6 +155,7 @@ describe('the files', () => {
     expect(readdirSync(dataDir).filter((name) => name.startsWith('ottla-'))).toEqual([
       'ottla-alice.keytab',
       'ottla-client.properties',
+      'ottla-logs.txt',
     ]);
     for (const name of own) expect(readFileSync(join(dataDir, name), 'utf8')).toBe('mine');
   });
