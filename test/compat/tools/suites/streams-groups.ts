@@ -1,6 +1,7 @@
 // kafka-streams-groups, and the topology descriptions that it prints. Both brokers have Apache Kafka's in-memory plugin.
 
 import { describe, expect, test } from 'vitest';
+import { errorCode } from '../../../../src/wire/errors.ts';
 import type { Body } from '../../../support/clients/raw-client.ts';
 import { askBroker, RawStreamsMember } from '../../../support/clients/streams-member.ts';
 import { withKafkasMessages } from '../../../support/error-messages.ts';
@@ -92,7 +93,12 @@ export function streamsGroupSuite(sides: () => Sides): void {
           described!['topologyDescription'],
         ];
       });
-      expect(withKafkasMessages(ottla, apache)).toEqual(apache);
+      // Kafka's 4.4 branch has corrected the error for a stale topology epoch.
+      const corrected = apache.with(6, {
+        ...(apache[6] as Body),
+        errorCode: errorCode('STREAMS_INVALID_TOPOLOGY_EPOCH'),
+      });
+      expect(withKafkasMessages(ottla, apache)).toEqual(corrected);
       expect(ottla.slice(0, 2)).toEqual([true, false]);
       const printed = await expectSame(sides(), (side) =>
         side.outcome('kafka-streams-groups', ['--describe', ...group, '--topology']),
