@@ -2,6 +2,7 @@ import type { TopicPartition } from '../../base/topic-partition.ts';
 import type { ConfigTable } from '../../config/config-key.ts';
 import type { EmulatedKind } from '../../config/emulated-settings.ts';
 import type { GroupTopics } from '../../coordinator/group/former-topics.ts';
+import type { UntestedRange } from '../public/chaos.ts';
 import type { ExplainOptions, Explanation } from '../public/explain.ts';
 import type { GroupOverview, WaitCondition } from '../public/groups.ts';
 
@@ -37,6 +38,8 @@ export interface BrokerInsight {
   wasDeleted(groupId: string): Promise<boolean>;
   /** Only the CLI has this, because its `groupTopics` lacks the unsubscribed topics. The broker checks the condition once. */
   isMet?(condition: WaitCondition): Promise<boolean>;
+  /** Returns what was written during the runs of chaos since the last reset that ended without a fault. */
+  untestedRanges?(): Promise<readonly UntestedRange[]>;
   /** Returns sentences that name the fault which fills this broker's disk, or null if there is none. */
   fullDisk(nodeId: number): Promise<string | null>;
   /** Returns sentences about the last write to the topic that failed, if the caller may read the event that reports it. */

@@ -119,6 +119,17 @@ export interface ChaosStatus {
   readonly availableKinds: readonly ChaosKind[];
 }
 
+/** The offsets of one partition that were written during a run of chaos that ended without a fault. */
+export interface UntestedRange {
+  /** The seed of that run. */
+  readonly seed: number;
+  readonly topic: string;
+  readonly partition: number;
+  readonly startOffset: number;
+  /** The offset after the last one that was written. */
+  readonly endOffset: number;
+}
+
 export interface StopChaosOptions {
   /** Waits until this many faults have hit. If they do not in time, chaos stops and the call rejects with OTTLA_TIMEOUT. */
   readonly afterFaults?: number;

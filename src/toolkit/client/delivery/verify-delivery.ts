@@ -13,6 +13,7 @@ import { type Case, placeName, type ViolationKind } from './ledger.ts';
 import { shownId } from './record-ids.ts';
 import type { DeliveryHistory, RecordPath } from './record-path.ts';
 import { openScan } from './topic-scan.ts';
+import { assertTested } from './untested.ts';
 
 /** This is below the 5 seconds that Jest and Vitest allow a test. */
 const TRANSACTION_WAIT_MS = 2000;
@@ -61,6 +62,7 @@ async function verify(
         'If its producer has died, restart that producer, or end it with abortTransaction or "ottla transactions abort".';
       throw new TestkitError('OTTLA_TIMEOUT', [problem, ...notes, remedy].join(' '));
     }
+    await assertTested(session, () => comparison.cases());
     return { ...counts, repeated: findings.repeated.count, reordered: findings.reordered.count, notes };
   }
 
