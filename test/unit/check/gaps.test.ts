@@ -26,14 +26,14 @@ describe('a gap makes the check inconclusive, unless gaps are accepted:', () => 
     ],
     [
       'an output whose loss another hides',
-      { topicsOf: (id) => (id % 3 ? ['audit'] : ['paid', 'audit']), ignoredTopic: 'paid' },
+      { topicsOf: (id) => (id % 3 ? ['audit'] : ['paid', 'audit']), bug: ['ignored', 'paid'] },
       to('paid', 'audit'),
       /Only some inputs reach "paid"/,
     ],
     [
       'a retry topic as an output',
-      { onError: 'dead-letters', deadLetterTopic: 'orders.retry' },
-      { ...to('paid', 'orders.retry'), ownTopics: ['orders.retry'] },
+      { onError: 'retries-later', retryTopic: 'orders.retry' },
+      to('paid', 'orders.retry'),
       /reads "orders.retry" itself/,
     ],
   ])('%s', async ([, habits, options, gap]) => {
@@ -88,7 +88,7 @@ describe('dead letters', () => {
     ['write-rejected', {}, {}],
     ['dependency-reset', { writes: ['row'] }, STORE],
   ])('that may fail unnoticed are found by %s, for %j and %j', async ([cause, habits, options]) => {
-    const result = await check({ ...habits, onError: 'tries-dead-letter' }, options);
+    const result = await check({ ...habits, onError: 'dead-letters', bug: ['ignored', 'orders.dlq'] }, options);
     expect(result).toMatchObject({ verdict: 'FAIL', cause, summary: expect.stringContaining('dead letter') });
   });
 });
@@ -99,29 +99,29 @@ describe('a service with several outputs', () => {
   const OUTPUTS = to('paid', 'audit');
 
   test.for([
-    ['write-rejected', { ...BOTH, ignoredTopic: 'audit' }],
-    ['write-rejected', { ...BOTH, ignoredTopic: 'paid' }],
-    ['write-rejected', { ...ROUTES, ignoredTopic: 'audit' }],
-    ['write-outage', { ...BOTH, ignoredTopic: 'audit', deliveryMs: 5000 }],
-    ['commit-overtakes-output', { ...BOTH, unawaitedTopic: 'audit' }],
-    ['commit-overtakes-output', { ...BOTH, unawaitedTopic: 'audit', unawaitedMs: 8000 }],
-    ['response-overtakes-output', { ...BOTH, unawaitedTopic: 'audit', endpoint: 'direct' }],
+    ['write-rejected', { ...BOTH, bug: ['ignored', 'audit'] }],
+    ['write-rejected', { ...BOTH, bug: ['ignored', 'paid'] }],
+    ['write-rejected', { ...ROUTES, bug: ['ignored', 'audit'] }],
+    ['write-outage', { ...BOTH, bug: ['ignored', 'audit'], deliveryMs: 5000 }],
+    ['commit-overtakes-output', { ...BOTH, bug: ['unawaited', 'audit'] }],
+    ['commit-overtakes-output', { ...BOTH, bug: ['unawaited', 'audit'], unawaitedMs: 8000 }],
+    ['response-overtakes-output', { ...BOTH, bug: ['unawaited', 'audit'], endpoint: 'direct' }],
   ])('fails %s with %j', async ([cause, habits]) => {
     expect(await check(habits, OUTPUTS)).toMatchObject({ verdict: 'FAIL', cause });
   });
 
   test('is told which one lacks the record', async () => {
-    const { timeline } = await check({ ...BOTH, ignoredTopic: 'audit' }, OUTPUTS);
+    const { timeline } = await check({ ...BOTH, bug: ['ignored', 'audit'] }, OUTPUTS);
     expect(timeline.at(-1)).toContain('It is in "paid", but it is missing from "audit".');
   });
 
   test('fails if it loses a routed record that another output has', async () => {
-    const habits = { topicsOf: (id) => ['audit', id % 3 ? 'eu' : 'us'], ignoredTopic: 'us' };
+    const habits = { topicsOf: (id) => ['audit', id % 3 ? 'eu' : 'us'], bug: ['ignored', 'us'] };
     expect(await check(habits, to('eu', 'us', 'audit'))).toMatchObject({ verdict: 'FAIL' });
   });
 
   test('fails if the output that it neglects has the name of a dead-letter topic', async () => {
-    const habits = { topicsOf: () => ['errors', 'paid'], ignoredTopic: 'paid' };
+    const habits = { topicsOf: () => ['errors', 'paid'], bug: ['ignored', 'paid'] };
     expect(await check(habits, to('paid', 'errors'))).toMatchObject({ verdict: 'FAIL' });
   });
 

@@ -23,8 +23,10 @@ export interface Options extends Partial<Omit<CheckSpec, 'delivery'>> {
   /** It turns the IDs into the output of the query of rows. */
   printed?: (ids: string[]) => string[];
   latencyMs?: number;
-  /** The topics that the service reads besides its input. */
-  ownTopics?: string[];
+  /** The user has not given the query of rows. */
+  hidesRows?: boolean;
+  seed?: number;
+  onCluster?: (cluster: ModelCluster) => void;
   /** What the query of rows does while the table is locked. By default it waits. */
   onLock?: 'waits' | 'fails';
   /** It gets each fault of the dependency, with the time for which it was in force. */
@@ -36,8 +38,10 @@ export async function check(chosen: Habits, options: Options = {}): Promise<Chec
   const { hasDependency, misdirection = null, printed = (ids) => ids, latencyMs = 600, instances = 1 } = options;
   const { timeoutMs = 60_000, onLock } = options;
   const cluster = new ModelCluster(latencyMs);
-  cluster.ownTopics.push(...(options.ownTopics ?? []));
-  const random = new SeededRandom(1);
+  cluster.ownTopics.push(...[habits.retryTopic, habits.readsDeadLetters && habits.deadLetterTopic].filter(Boolean));
+  if (habits.endpoint !== null) cluster.inputTopics.length = 0;
+  options.onCluster?.(cluster);
+  const random = new SeededRandom(options.seed ?? 1);
   const numbers = new InputNumbers({ nextInt: (bound) => random.below(bound) });
   const traffic = hasDependency ? timedTraffic(cluster, numbers, options) : undefined;
   const service = new ModelService(cluster, habits, instances, traffic);
@@ -47,7 +51,7 @@ export async function check(chosen: Habits, options: Options = {}): Promise<Chec
     }
     return printed([...service.rows]);
   };
-  const rows = habits.writes.includes('row') ? new Rows(query) : null;
+  const rows = habits.writes.includes('row') && !options.hidesRows ? new Rows(query) : null;
   const isFed = habits.endpoint !== null;
   const to = isFed || habits.writes.includes('topic') ? ['paid'] : [];
   const delivery = { from: isFed ? [] : ['orders'], to, ...options.delivery };
@@ -103,10 +107,10 @@ function topicFeeder(cluster: ModelCluster, numbers: InputNumbers, key: string |
     async feed(count, oddValue) {
       for (let index = 0; index < count; index++) {
         if (oddValue !== undefined && index === count >> 1) append(0, oddValue);
-        for (const partition of PARTITIONS) append(partition);
+        for (const partition of this.isSingle ? [0] : PARTITIONS) append(partition);
       }
     },
-    inputs: async () => (await cluster.read('orders')).filter(({ value }) => value !== null),
+    inputs: async () => (await cluster.read('orders')).filter(({ value, isRetried }) => value !== null && !isRetried),
     numberOf: ({ partition, offset }) => Number(cluster.log('orders', partition)[offset].value),
     promises:
       ({ committed }) =>

@@ -7,6 +7,12 @@ export const GROUP = 'billing';
 export const PARTITIONS = [0, 1];
 const RETRY_MS = 100;
 
+function hits(fault): boolean {
+  if (fault.skip-- > 0 || fault.hits === fault.times) return false;
+  fault.hits++;
+  return true;
+}
+
 export class ModelProcess extends Life {
   readonly #time: VirtualTime;
   readonly connectedTime: number;
@@ -28,11 +34,15 @@ export class ModelProcess extends Life {
 export class ModelCluster implements CheckedCluster {
   readonly time = new VirtualTime();
   readonly brokerCount = 1;
+  /** What `advice` reports. */
+  readonly advice = [];
   readonly session;
-  readonly committed = new Map<number, number>();
+  /** By the partition's name. */
+  readonly committed = new Map<string, number>();
   readonly members = new Set<ModelProcess>();
   /** What `explain` reports. */
   readonly findings = [];
+  readonly inputTopics = ['orders'];
   /** The topics that the group reads besides its input. */
   readonly ownTopics: string[] = [];
   readonly #life = new Life();
@@ -59,7 +69,7 @@ export class ModelCluster implements CheckedCluster {
 
   append(topic: string, partition: number, record): void {
     const log = this.log(topic, partition);
-    log.push({ ...record, topic, partition, offset: log.length });
+    log.push({ ...record, topic, partition, offset: log.length, timestamp: this.time.nowMs });
   }
 
   join(process: ModelProcess): void {
@@ -73,22 +83,24 @@ export class ModelCluster implements CheckedCluster {
     this.#events.push({ kind, group: GROUP, time: this.session.clock.nowMs(), details });
   }
 
-  /** Returns the error, or null. */
+  /** Returns the error, or null. A record with `isOnce` is stored only once, as if by a transaction. */
   async produce(process: ModelProcess, topic: string, partition: number, record): Promise<string | null> {
-    const fault = [...this.#faults.values()].find((each) => each.topic === topic);
-    if (fault !== undefined) fault.hits++;
+    const fault = [...this.#faults.values()].find((each) => each.topic === topic && hits(each));
     if (fault?.error) return fault.error;
     await process.sleep(fault?.delayMs ?? 1);
     if (fault?.hold) await this.#hold(process, fault);
     if (fault?.disconnect) return 'NETWORK_EXCEPTION';
-    return this.#handle(process, { api: 'Produce', topics: [topic] }, () => this.append(topic, partition, record));
+    return this.#handle(process, { api: 'Produce', topics: [topic] }, () => {
+      const isStored = record.isOnce && this.log(topic, partition).some(({ value }) => value.equals(record.value));
+      if (!isStored) this.append(topic, partition, record);
+    });
   }
 
-  async commit(process: ModelProcess, partition: number, offset: number): Promise<string | null> {
+  async commit(process: ModelProcess, { topic, partition }, offset: number): Promise<string | null> {
     if (!this.members.has(process)) return 'UNKNOWN_MEMBER_ID';
-    const { memberId } = process;
-    const sighting = { api: 'OffsetCommit', group: GROUP, memberId, offsets: [[`orders-${partition}`, offset]] };
-    const error = await this.#handle(process, sighting, () => this.committed.set(partition, offset));
+    const [{ memberId }, name] = [process, `${topic}-${partition}`];
+    const sighting = { api: 'OffsetCommit', group: GROUP, memberId, offsets: [[name, offset]] };
+    const error = await this.#handle(process, sighting, () => this.committed.set(name, offset));
     const fault = [...this.#faults.values()].find(({ api }) => api === 'OffsetCommit');
     if (fault !== undefined) await this.#hold(process, fault);
     return error;
@@ -144,16 +156,20 @@ export class ModelCluster implements CheckedCluster {
       type: 'classic',
       state: 'Stable',
       members: [...this.members].map(({ memberId, instanceId }) => ({ memberId, instanceId, clientId: 'kafkajs' })),
-      partitions: PARTITIONS.map((partition) => ({
-        topic: 'orders',
-        partition,
-        committedOffset: this.committed.get(partition) ?? null,
-      })).concat(this.ownTopics.map((topic) => ({ topic, partition: 0, committedOffset: null }))),
+      partitions: [...new Set([...this.inputTopics, ...this.ownTopics])].flatMap((topic) =>
+        PARTITIONS.map((partition) => {
+          const [committedOffset = null, endOffset] = [
+            this.committed.get(`${topic}-${partition}`),
+            this.log(topic, partition).length,
+          ];
+          return { topic, partition, committedOffset, endOffset, lag: endOffset - committedOffset };
+        }),
+      ),
     }),
-    seekGroup: ({ partition, to }) => this.committed.set(partition, to.offset),
+    seekGroup: ({ topic, partition, to }) => this.committed.set(`${topic}-${partition}`, to.offset),
     addFault: (rule) => {
       const id = `fault-${this.#ids++}`;
-      this.#faults.set(id, { ...rule, id, hits: 0, held: 0 });
+      this.#faults.set(id, { skip: 0, ...rule, id, hits: 0, held: 0 });
       return { id };
     },
     listFaults: () => [...this.#faults.values()],
@@ -174,7 +190,7 @@ export class ModelCluster implements CheckedCluster {
     },
     events: ({ since = 0 }) => ({ events: this.#events.filter(({ time }) => time >= since) }),
     explain: () => ({ findings: this.findings }),
-    advice: () => [],
+    advice: () => this.advice,
     listTransactions: () => [],
   };
 
@@ -182,8 +198,8 @@ export class ModelCluster implements CheckedCluster {
 
   readonly group = () => this.backend('describeGroup', {});
 
-  async read(topic: string) {
-    return PARTITIONS.flatMap((partition) => this.log(topic, partition));
+  async read(topic: string, { offsets = undefined } = {}) {
+    return PARTITIONS.flatMap((partition) => this.log(topic, partition).slice(offsets?.get(partition)));
   }
 
   async startChaos(names, application) {

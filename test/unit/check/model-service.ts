@@ -3,7 +3,7 @@ import type { Service } from '../../../src/toolkit/check/subject.ts';
 import type { Traffic } from '../../../src/toolkit/check/traffic.ts';
 import { type ModelCluster, ModelProcess, PARTITIONS } from './model-cluster.ts';
 
-type Reaction = 'retries' | 'exits' | 'breaks' | 'skips' | 'stalls' | 'dead-letters' | 'tries-dead-letter' | 'parks';
+type Reaction = 'retries' | 'exits' | 'breaks' | 'skips' | 'stalls' | 'dead-letters' | 'retries-later' | 'parks';
 
 export const HABITS = {
   startMs: 500,
@@ -20,14 +20,23 @@ export const HABITS = {
   /** How long a parked record waits in a file. */
   parkedMs: 45_000,
   writes: ['topic'] as ('row' | 'topic')[],
-  /** The topics to which it writes the input with this ID. */
+  /** The topics to which it writes the input with this ID. A topic that is listed twice gets two records. */
   topicsOf: (_id: number): string[] => ['paid'],
-  /** It only logs a failed write to this topic. */
-  ignoredTopic: '',
-  /** It does not wait for its writes to this topic, and exits if one fails. */
-  unawaitedTopic: '',
-  /** Such a write starts this much later. */
+  /**
+   * The write is a topic, "TOPIC#2" for its second record, or "row". With "retried " before it, only the handler of the
+   * retry topic has the bug. The service exits if a write that it has not awaited fails.
+   */
+  bug: null as readonly [kind: 'unawaited' | 'ignored' | 'committed', write: string] | null,
+  /** A write that is not awaited starts this much later. */
   unawaitedMs: 0,
+  /** It reads this topic back, each record after `retryMs`. */
+  retryTopic: '',
+  retryMs: 1000,
+  /** Whether an input takes the retry topic although nothing has failed. */
+  takesRetry: (_id: number): boolean => false,
+  onRetryError: 'exits' as Reaction,
+  readsDeadLetters: false,
+  isTransactional: false,
   deadLetterTopic: 'orders.dlq',
   awaits: true,
   /** It commits the end of the fetched batch after each record. */
@@ -53,6 +62,8 @@ export const HABITS = {
   endpoint: null as 'direct' | 'outbox' | 'outbox-marks-first' | null,
   table: 'payments',
 };
+
+const idOf = (record): number => Number(record.rawHeaders[0][1]);
 
 export class ModelService implements Service {
   exitCount = 0;
@@ -114,10 +125,14 @@ export class ModelService implements Service {
     const { endpoint, workMs, writes, awaits } = this.#habits;
     if (!process?.memberId || process.isOver) return false;
     await process.sleep(workMs);
-    const record = { key: Buffer.from(id), value: null, rawHeaders: [], partition: 0 };
+    const bytes = Buffer.from(id);
+    const record = { key: bytes, value: bytes, rawHeaders: [['id', bytes]], partition: 0 };
     if (writes.includes('row') && !(await this.#save(process, id))) return this.#habits.onError === 'skips';
     if (endpoint !== 'direct') return !!this.#unsent.set(record, 0);
-    const sent = this.#publish(process, Number(id), record);
+    const { takesRetry, retryTopic } = this.#habits;
+    const sent = takesRetry(Number(id))
+      ? this.#emit(process, retryTopic, record)
+      : this.#publish(process, Number(id), record);
     return !awaits || sent;
   }
 
@@ -142,37 +157,46 @@ export class ModelService implements Service {
     this.#cluster.join(process);
     void this.#relay(process);
     const own = PARTITIONS.filter((partition) => partition % this.#processes.length === index);
-    while (this.#habits.endpoint === null) {
-      await this.#consume(process, own);
+    const { endpoint, retryTopic, readsDeadLetters, deadLetterTopic } = this.#habits;
+    const topics = new Set([endpoint === null && 'orders', retryTopic, readsDeadLetters && deadLetterTopic]);
+    for (const topic of topics) if (topic) void this.#listen(process, topic, own);
+  }
+
+  async #listen(process: ModelProcess, topic: string, partitions: number[]) {
+    for (;;) {
+      await this.#consume(process, topic, partitions);
       await process.sleep(this.#habits.workMs);
       if (!this.#cluster.members.has(process)) this.#cluster.join(process);
     }
   }
 
   /** Returns when a commit has failed. */
-  async #consume(process: ModelProcess, partitions: number[]) {
+  async #consume(process: ModelProcess, topic: string, partitions: number[]) {
     const [cluster, { commitMs, pollIntervalMs, roundTripMs, reverses, awaits }] = [this.#cluster, this.#habits];
-    const positions = new Map(partitions.map((partition) => [partition, cluster.committed.get(partition) ?? 0]));
+    const committed = (partition: number) => cluster.committed.get(`${topic}-${partition}`) ?? 0;
+    const positions = new Map(partitions.map((partition) => [partition, committed(partition)]));
     let [queue, committedMs] = [Promise.resolve(), cluster.time.nowMs];
     for (; ; await process.sleep(100)) {
-      const batch = partitions.flatMap((each) => cluster.log('orders', each).slice(positions.get(each)));
+      const batch = partitions.flatMap((each) => cluster.log(topic, each).slice(positions.get(each)));
       if (this.#failed.has(process)) batch.splice(this.#habits.batchAfterError);
-      const deadline = cluster.time.schedule(process, Math.min(pollIntervalMs, 1e9), '', () => this.#evict(process));
+      const deadline =
+        batch.length > 0 &&
+        cluster.time.schedule(process, Math.min(pollIntervalMs, 1e9), '', () => this.#evict(process));
       for (const record of reverses ? batch.toReversed() : batch) {
         if (roundTripMs > 0 && record === batch.find(({ partition }) => partition === 1))
           await process.sleep(roundTripMs);
-        queue = queue.then(() => this.#handle(process, record));
+        if (topic !== this.#habits.deadLetterTopic || topic === this.#habits.retryTopic)
+          queue = queue.then(() => this.#handle(process, record));
         if (awaits) await queue;
         const last = batch.findLast(({ partition }) => partition === record.partition);
-        if (this.#habits.commitsBatch) await cluster.commit(process, record.partition, last.offset + 1);
+        if (this.#habits.commitsBatch) await cluster.commit(process, record, last.offset + 1);
         positions.set(record.partition, Math.max(positions.get(record.partition), record.offset + 1));
       }
-      deadline.cancel();
+      if (deadline) deadline.cancel();
       if (cluster.time.nowMs - committedMs < commitMs) continue;
       committedMs = cluster.time.nowMs;
       for (const [partition, offset] of [...positions].reverse()) {
-        const isNew = offset > (cluster.committed.get(partition) ?? 0);
-        if (isNew && (await cluster.commit(process, partition, offset))) return;
+        if (offset > committed(partition) && (await cluster.commit(process, { topic, partition }, offset))) return;
       }
     }
   }
@@ -183,29 +207,32 @@ export class ModelService implements Service {
   }
 
   async #handle(process: ModelProcess, record) {
-    const { workMs, onError, onLookupError, onNull } = this.#habits;
+    const { workMs, onError, onRetryError, onLookupError, onNull, retryMs, retryTopic, takesRetry } = this.#habits;
+    if (record.isRetried) await process.sleep(record.timestamp + retryMs - this.#cluster.time.nowMs);
     await process.sleep(workMs + (this.#failed.has(process) ? this.#habits.lastingBackoffMs : 0));
     if (this.#storeless.has(process)) return;
     if (record.value === null) return void (await this.#attempt(process, record, onNull, async () => false));
+    if (!record.isRetried && takesRetry(idOf(record)))
+      return void (await this.#attempt(process, record, 'exits', () => this.#emit(process, retryTopic, record)));
     const lookUp = () => this.#query(process, 'SELECT rate');
     if (onLookupError && !(await this.#attempt(process, record, onLookupError, lookUp))) return;
     this.#writing.add(process);
-    await this.#attempt(process, record, onError, () => this.#write(process, record));
+    await this.#attempt(process, record, record.isRetried ? onRetryError : onError, () => this.#write(process, record));
     this.#writing.delete(process);
   }
 
   /** Returns whether the action has succeeded. */
   async #attempt(process: ModelProcess, record, reaction: Reaction, action: () => Promise<boolean>) {
+    const { deadLetterTopic, retryTopic, parkedMs, backoffMs } = this.#habits;
+    const diversion = { 'dead-letters': deadLetterTopic, 'retries-later': retryTopic }[reaction];
     while (!(await action())) {
       this.#failed.add(process);
       this.#isBroken ||= reaction === 'breaks';
       if (reaction === 'exits' || reaction === 'breaks') process.isOver = true;
       if (process.isOver || reaction === 'stalls') await new Promise(() => undefined);
-      if (reaction === 'parks') this.#unsent.set(record, this.#cluster.time.nowMs + this.#habits.parkedMs);
-      const isSent =
-        reaction.includes('dead-letter') && (await this.#send(process, this.#habits.deadLetterTopic, record));
-      if (reaction === 'dead-letters' ? isSent : reaction !== 'retries') return false;
-      await process.sleep(this.#habits.backoffMs);
+      if (reaction === 'parks') this.#unsent.set(record, this.#cluster.time.nowMs + parkedMs);
+      if (diversion ? await this.#emit(process, diversion, record) : reaction !== 'retries') return false;
+      await process.sleep(backoffMs);
     }
     return true;
   }
@@ -213,24 +240,39 @@ export class ModelService implements Service {
   async #write(process: ModelProcess, record): Promise<boolean> {
     const { writes, rekeys } = this.#habits;
     const output = rekeys ? { ...record, key: Buffer.from('other') } : record;
+    const save = () => this.#withBug(process, 'row', record, () => this.#save(process, String(idOf(record))));
     for (const each of writes) {
-      const id = String(record.rawHeaders[0][1]);
-      if (!(await (each === 'row' ? this.#save(process, id) : this.#publish(process, Number(id), output))))
-        return false;
+      if (!(await (each === 'row' ? save() : this.#publish(process, idOf(record), output)))) return false;
     }
     return true;
   }
 
   async #publish(process: ModelProcess, id: number, record): Promise<boolean> {
-    const { topicsOf, ignoredTopic, unawaitedTopic, unawaitedMs } = this.#habits;
-    for (const topic of topicsOf(id)) {
-      const send = () => this.#send(process, topic, record);
-      if (topic === unawaitedTopic) {
-        void process.sleep(unawaitedMs).then(async () => {
-          if (!(await send())) process.isOver = true;
-        });
-      } else if (!(await send()) && topic !== ignoredTopic) return false;
+    const topics = this.#habits.topicsOf(id);
+    for (const [index, topic] of topics.entries()) {
+      if (!(await this.#emit(process, topic, record, topics.indexOf(topic) < index))) return false;
     }
+    return true;
+  }
+
+  #emit(process: ModelProcess, topic: string, input, isSecond = false): Promise<boolean> {
+    const { retryTopic, isTransactional } = this.#habits;
+    const value = isSecond ? Buffer.from(`${input.value} again`) : input.value;
+    const record = { ...input, value, isRetried: topic === retryTopic, isOnce: isTransactional };
+    return this.#withBug(process, isSecond ? `${topic}#2` : topic, input, () => this.#send(process, topic, record));
+  }
+
+  async #withBug(process: ModelProcess, write: string, input, action: () => Promise<boolean>): Promise<boolean> {
+    const [kind, flawed] = this.#habits.bug ?? [];
+    if (flawed !== write && !(input.isRetried && flawed === `retried ${write}`)) return action();
+    if (kind === 'committed') {
+      await this.#cluster.commit(process, input, input.offset + 1);
+      return action();
+    }
+    if (kind === 'ignored') return action().then(() => true);
+    void process.sleep(this.#habits.unawaitedMs).then(async () => {
+      if (!(await action())) process.isOver = true;
+    });
     return true;
   }
 
