@@ -829,12 +829,26 @@ type FaultAPI struct {
 	Matchers []string `json:"matchers"`
 }
 
+// UntestedRange is the offsets of one partition that were written during a run of chaos that ended without a fault.
+type UntestedRange struct {
+	// Seed is the seed of that run.
+	Seed        int    `json:"seed"`
+	Topic       string `json:"topic"`
+	Partition   int    `json:"partition"`
+	StartOffset int64  `json:"startOffset"`
+	// EndOffset is the offset after the last one that was written.
+	EndOffset int64 `json:"endOffset"`
+}
+
 // ChaosStatus is the state of chaos in a cluster.
 type ChaosStatus struct {
 	// Run is the current run, or else the last one since the last reset, or nil.
 	Run *ChaosReport `json:"run"`
 	// AvailableKinds is the kinds that this cluster allows, without crash.
 	AvailableKinds []ChaosKind `json:"availableKinds"`
+	// Untested says what was written during the runs since the last reset that ended without a fault. verifyDelivery
+	// refuses it as input.
+	Untested []UntestedRange `json:"untested"`
 }
 
 // ChaosExperiment is the outcome of a directed experiment.

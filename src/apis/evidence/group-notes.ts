@@ -7,6 +7,7 @@ import type { ErrorName } from '../../wire/errors.ts';
 import type { RequestContext } from '../handler.ts';
 import { memberKey } from '../pipeline/client-presence.ts';
 import { addBounded, isNoted, type NotedClient, notedClient, readerKey } from './noted-client.ts';
+import { SelfAssignments } from './self-assignments.ts';
 
 export const CLAIMS_MAX = 10_000;
 const MEMBERS_MAX = 1000;
@@ -116,6 +117,7 @@ const WITHOUT_RESULTS = {
 export class GroupNotes {
   readonly claims = new Map<string, Claim>();
   readonly members = new Map<string, MemberNote>();
+  readonly selfAssignments = new SelfAssignments();
   readonly shareStarts = new Map<string, ShareStart>();
   readonly outsideCommits = new Map<string, OutsideCommit>();
   /** When a client last deleted each group. Its notes stay, so that its fetches do not look like those without a group. */
@@ -136,6 +138,7 @@ export class GroupNotes {
   reset(live: readonly LiveMember[]): void {
     const { shareStarts, outsideCommits, deletions, logins, transactionalIds, logged } = this;
     for (const notes of [shareStarts, outsideCommits, deletions, logins, transactionalIds, logged]) notes.clear();
+    this.selfAssignments.forgetFormer();
 
     const members = new Set(live.map(({ groupId, memberId }) => memberKey(groupId, memberId)));
     for (const key of this.members.keys()) if (!members.has(key)) this.members.delete(key);
@@ -155,6 +158,7 @@ export class GroupNotes {
   }
 
   deleted({ receivedAtMs }: RequestContext, group: string): void {
+    this.selfAssignments.forgetFormer(group);
     if (group.length <= TEXT_LENGTH_MAX) addBounded(this.deletions, group, receivedAtMs, MEMBERS_MAX);
   }
 

@@ -105,7 +105,7 @@ export function groupObservers(
   };
 
   const committed = (
-    request: Offsets & { readonly groupId: string },
+    request: Offsets & { readonly groupId: string; readonly memberId: string },
     response: Offsets,
     context: RequestContext,
   ): void => {
@@ -113,7 +113,11 @@ export function groupObservers(
     for (const [{ name }, partition, { errorCode }] of existing(response))
       if (errorCode) errors.set(`${partition} ${name}`, errorCode);
 
-    for (const [topic, partition, { committedOffset = -1 }] of existing(request)) {
+    const offsets = existing(request);
+    if (request.memberId === '' && errors.size < offsets.length)
+      notes.selfAssignments.committed(context, request.groupId, offsets, 'transactionalId' in request);
+
+    for (const [topic, partition, { committedOffset = -1 }] of offsets) {
       const claim = claimed(
         context,
         request.groupId,
@@ -167,6 +171,11 @@ export function groupObservers(
     if (lookup.note && lookup.missing) lookup.note.topics = lookup.missing;
   };
 
+  const administered = (context: RequestContext): void => {
+    lookups.delete(context.connection);
+    notes.selfAssignments.administered(context);
+  };
+
   return [
     observerOf(apiVersionsRequest, apiVersionsResponse, (_request, _response, context) => notes.introduced(context)),
     observerOf(metadataRequest, metadataResponse, (_request, { topics = [] }, context) => {
@@ -194,7 +203,7 @@ export function groupObservers(
     // An admin client looks for the coordinator too, but the topics that it does not find are not the group's.
     ...ADMIN_REQUESTS.map(({ apiKey = -1 }): [number, ResponseObserver] => [
       apiKey,
-      (_request, _response, { connection }) => lookups.delete(connection),
+      (_request, _response, context) => administered(context),
     ]),
 
     observerOf(joinGroupRequest, joinGroupResponse, (request, { errorCode, memberId, protocolName }, context) => {
@@ -227,14 +236,18 @@ export function groupObservers(
     observerOf(offsetFetchRequest, offsetFetchResponse, (request, response, context) => {
       const { groupId, topics } = request.groups[0] ?? request;
       // Only tools ask about several groups, or about all topics.
-      if (request.groups.length > 1 || topics === null) return void lookups.delete(context.connection);
+      if (request.groups.length > 1 || topics === null) return administered(context);
 
       const offsets = response.groups?.[0] ?? response;
       const partitions = missingPartitions(offsets, image());
       const lookup = partitions.length > 0 ? notes.memberOf(context, groupId, '') : undefined;
       if (lookup !== undefined) lookup.missing = { partitions, fate: lookup.fate };
 
-      for (const [topic, partition, { errorCode, committedOffset = -1 }] of existing(offsets)) {
+      const found = existing(offsets);
+      const permitted = found.filter(([, , { errorCode = 0 }]) => NOTED_RESULTS.has(errorName(errorCode)));
+      if (permitted.length > 0) notes.selfAssignments.lookedUp(context, groupId, permitted, request.requireStable);
+
+      for (const [topic, partition, { errorCode, committedOffset = -1 }] of found) {
         const claim = claimed(context, groupId, topic, partition, errorCode);
         const offset = clampLong(committedOffset);
         if (claim === undefined || (claim.foundMs > 0 && claim.foundOffset === offset)) continue;

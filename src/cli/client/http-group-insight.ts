@@ -37,6 +37,12 @@ export function httpGroupInsight(http: Backend, isOttla: () => Promise<boolean>)
         }),
       ),
 
+    async selfAssigned(groupIds) {
+      const ofGroup = async (group: string) =>
+        [group, ((await partitionsOf(group)) ?? []).filter(({ committedOffset }) => committedOffset === null)] as const;
+      return new Map(await Promise.all(groupIds.map(ofGroup)));
+    },
+
     async readsUncommitted({ id }, next) {
       const offsets = new Map(next.map((each) => [partitionName(each), each.offset]));
       // The broker then counts the lag from an earlier record.
@@ -57,6 +63,7 @@ export function httpGroupInsight(http: Backend, isOttla: () => Promise<boolean>)
 
     wasDeleted: (group) => isMet({ group, members: 0 }),
     isMet,
+    untestedRanges: async () => (await unlessFailed(() => http('chaosStatus', {})))?.untested ?? [],
     async fullDisk(nodeId) {
       const fault = (await unlessFailed(() => http('listFaults', {})))?.find(
         ({ rule, state }) => state === 'active' && rule.disk === 'full' && (rule.nodeId ?? nodeId) === nodeId,

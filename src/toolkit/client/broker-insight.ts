@@ -28,6 +28,8 @@ export interface BrokerInsight {
   groupOverviews?(): Promise<GroupOverview[] | undefined>;
   /** Returns the topics of each group's present and former members, or null where the coordinator does not know them. */
   groupTopics(coordinator: number, groupIds: readonly string[]): Promise<(GroupTopics | null)[]>;
+  /** Returns, by group, partitions that its consumers have assigned to themselves. Those with a commit may be missing. */
+  selfAssigned(groupIds: readonly string[]): Promise<ReadonlyMap<string, readonly TopicPartition[]>>;
   /** Whether the group is known to get aborted records. `next` has its next records if it did not get them. */
   readsUncommitted(
     group: { readonly id: string; readonly type: string; readonly coordinator: number },

@@ -8,6 +8,7 @@ import { filledByFault } from '../client/full-disks.ts';
 import { TestkitError } from '../public/errors.ts';
 import type { EventFilter, KafkaEvent } from '../public/events.ts';
 import { sharingIn } from './boundaries.ts';
+import { untestedRanges } from './chaos/untested-ranges.ts';
 import { disconnectedClients } from './clients/disconnected-clients.ts';
 import { readHistory, readTransactionEnds } from './delivery/history.ts';
 import { readEvents } from './events/node-events.ts';
@@ -56,6 +57,7 @@ export function brokerInsight(cluster: ClusterLinks, caller: Caller): BrokerInsi
   return {
     ...groupInsight({ ask, askAll: (operation, args) => askAll(cluster, operation, args), home: () => cluster.home }),
     groupStarts: (ids) => groupStarts({ askAll: (operation, args) => askAll(cluster, operation, args) }, ids),
+    untestedRanges: async () => (await untestedRanges(cluster).catch(nullIfRefused)) ?? [],
     async fullDisk(nodeId) {
       const id = await ask(nodeId, fullDiskFault, null);
       return id === null ? null : filledByFault(id, nodeId);

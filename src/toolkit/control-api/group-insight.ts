@@ -2,6 +2,7 @@
 import { FetchNotes } from '../../apis/evidence/fetch-notes.ts';
 import { GroupNotes } from '../../apis/evidence/group-notes.ts';
 import { groupedBy } from '../../base/grouped-by.ts';
+import type { TopicPartition } from '../../base/topic-partition.ts';
 import { configResourceType } from '../../config/config-resource.ts';
 import type { GroupTopics } from '../../coordinator/group/former-topics.ts';
 import type { ConnectionFate } from '../../wire/connection-context.ts';
@@ -41,6 +42,12 @@ const wasDeleted: NodeOperation<string, boolean> = {
   },
 };
 
+const selfAssigned: NodeOperation<readonly string[], (TopicPartition & { group: string })[]> = {
+  name: 'groups.selfAssigned',
+  worksWhileDown: true,
+  run: (node, ids) => node.lasting(GroupNotes).selfAssignments.partitionsOf(new Set(ids), node.image()),
+};
+
 /** A fetch names no group, so the clients that looked up or committed the group's offsets link the two. */
 const groupClaims: NodeOperation<string, Use[]> = {
   name: 'groups.claims',
@@ -67,13 +74,19 @@ const claimedReads: NodeOperation<readonly Use[], (Use & { readonly isReadCommit
   },
 };
 
-export const groupNodeOperations = (): NodeOperations => [groupTopics, wasDeleted, groupClaims, claimedReads];
+export const groupNodeOperations = (): NodeOperations => [
+  groupTopics,
+  wasDeleted,
+  selfAssigned,
+  groupClaims,
+  claimedReads,
+];
 
 export function groupInsight({
   ask,
   askAll,
   home,
-}: NodeCalls): Pick<BrokerInsight, 'groupTopics' | 'wasDeleted' | 'readsUncommitted'> {
+}: NodeCalls): Pick<BrokerInsight, 'groupTopics' | 'wasDeleted' | 'selfAssigned' | 'readsUncommitted'> {
   return {
     async groupTopics(coordinator, ids) {
       return ((await ask(coordinator, groupTopics, ids)) ?? []).map((topics) => {
@@ -83,6 +96,12 @@ export function groupInsight({
     },
 
     wasDeleted: async (id) => (await askAll(wasDeleted, id)).includes(true),
+
+    async selfAssigned(ids) {
+      // An earlier coordinator keeps the lookups that were made with it.
+      const partitions = (await askAll(selfAssigned, ids)).flatMap((each) => each ?? []);
+      return groupedBy(partitions, ({ group }) => group);
+    },
 
     async readsUncommitted({ id, type }) {
       if (type === 'share') {

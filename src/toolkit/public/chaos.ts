@@ -117,6 +117,8 @@ export interface ChaosStatus {
   readonly run: ChaosReport | null;
   /** The kinds that this cluster allows, without `crash`. */
   readonly availableKinds: readonly ChaosKind[];
+  /** What was written during the runs since the last reset that ended without a fault. `verifyDelivery` refuses it as input. */
+  readonly untested: readonly UntestedRange[];
 }
 
 /** The offsets of one partition that were written during a run of chaos that ended without a fault. */

@@ -14,7 +14,7 @@ import {
   totalLag,
 } from './group-overviews.ts';
 import { describeGroup } from './groups.ts';
-import { hasSubscribers } from './last-subscription.ts';
+import { hasSubscribers, maySelfAssign } from './last-subscription.ts';
 import { batchesByCoordinator, type ListedBatch, listGroupsWithCoordinators } from './list-groups.ts';
 import { nextRecords } from './next-record.ts';
 import { partitionName } from './phrases.ts';
@@ -32,9 +32,7 @@ const SCANNED_AT_ONCE = 50;
 export async function groupLags(session: ClientSession): Promise<GroupWithLag[]> {
   const { client } = session;
   const listed = await client.retrying(() => listGroupsWithCoordinators(client));
-  const reported = listed.some(({ summary }) => hasSubscribers(summary))
-    ? await client.insight?.groupOverviews?.()
-    : undefined;
+  const reported = listed.length > 0 ? await client.insight?.groupOverviews?.() : undefined;
   const overviews = reported && new Map(reported.map((each) => [each.id, each]));
 
   const groups: GroupWithLag[] = [];
@@ -106,8 +104,9 @@ function isComplete({ membership, offsets }: DescribedGroup): boolean {
  */
 function isSubscriptionCertain(group: DescribedGroup, logs: Logs, overviews: Overviews): boolean {
   const membership = group.membership!;
-  if (!hasSubscribers(membership)) return true;
   const overview = overviews.get(group.summary.id);
+  // Only the broker knows the partitions that consumers have assigned to themselves.
+  if (!hasSubscribers(membership)) return !maySelfAssign(membership) || overview?.lag === totalLag(group, logs);
   if (overview?.memberCount !== membership.members.length) return false;
   const lag = totalLag(group, logs);
   const uncommitted = overview.topics.filter((topic) => !group.offsets!.has(topic));

@@ -5,6 +5,7 @@
 import { groupedBy } from '../../../base/grouped-by.ts';
 import { mapInSteps, runTimeSliced } from '../../../base/steps.ts';
 import { timeSlices } from '../../../base/time-slices.ts';
+import type { TopicPartition } from '../../../base/topic-partition.ts';
 import type { GroupOverview, GroupSummary } from '../../public/groups.ts';
 import type { ClientSession } from '../client-session.ts';
 import type { ClusterClient } from '../cluster-client.ts';
@@ -12,7 +13,7 @@ import { describeClassicGroups } from './classic-group.ts';
 import { committedOffsetsOfAll } from './committed-offsets.ts';
 import { describeConsumerGroups } from './consumer-group.ts';
 import type { Membership } from './group-type.ts';
-import { readTopicsOf } from './last-subscription.ts';
+import { maySelfAssign, readTopicsOf } from './last-subscription.ts';
 import { batchesByCoordinator, listGroupsWithCoordinators } from './list-groups.ts';
 import { type LocatedPartition, type LogRange, locate, logRanges } from './log-offsets.ts';
 import { type LogPosition, nextRecords } from './next-record.ts';
@@ -39,6 +40,8 @@ export interface DescribedGroup {
   readonly membership: Membership | undefined;
   /** The topics of which every partition counts, even without a committed offset. */
   readonly subscribed?: ReadonlySet<string> | undefined;
+  /** The partitions that count because its consumers have assigned them to themselves. */
+  readonly assigned?: readonly TopicPartition[] | undefined;
   /** The progress by topic and partition. It is undefined if the coordinator did not return it. */
   readonly offsets: ReadonlyMap<string, ReadonlyMap<number, Progress>> | undefined;
   /** Where it was seen to start, by partition name. */
@@ -103,19 +106,30 @@ export async function describeAll(
     }
   }
   const readTopics = await readTopicsOf({ client, coordinator }, [...memberships.values()], overviews);
-  // A command needs a request for each group's starts, so it uses the overviews. A group of bare offsets has no starts.
-  const joined = summaries.filter(({ protocolType }) => protocolType !== '').map(({ id }) => id);
-  const starts = overviews === undefined && joined.length > 0 ? await client.insight?.groupStarts(joined) : undefined;
+  // A command needs a request for each group's partitions and starts, so it uses the overviews.
+  const insight = overviews === undefined ? client.insight : undefined;
+  const memberless = [...memberships.values()].filter(maySelfAssign).map(({ id }) => id);
+  const assigned = memberless.length > 0 ? await insight?.selfAssigned(memberless) : undefined;
+  // A group of bare offsets has no starts.
+  const reading = summaries.filter(({ id, protocolType }) => protocolType !== '' || assigned?.has(id));
+  const starts = reading.length > 0 ? await insight?.groupStarts(reading.map(({ id }) => id)) : undefined;
   return summaries.map((summary) => {
     const membership = memberships.get(summary.id);
     const progress = offsets.get(summary.id);
     const subscribed = membership && readTopics(membership, progress?.keys() ?? []).subscribed;
-    return { summary, membership, subscribed, offsets: progress, starts: starts?.get(summary.id) };
+    return {
+      summary,
+      membership,
+      subscribed,
+      assigned: assigned?.get(summary.id),
+      offsets: progress,
+      starts: starts?.get(summary.id),
+    };
   });
 }
 
-export function topicsOf({ subscribed, offsets }: DescribedGroup): string[] {
-  return [...new Set([...(subscribed ?? []), ...(offsets?.keys() ?? [])])];
+export function topicsOf({ subscribed, assigned = [], offsets }: DescribedGroup): string[] {
+  return [...new Set([...(subscribed ?? []), ...assigned.map(({ topic }) => topic), ...(offsets?.keys() ?? [])])];
 }
 
 /** Returns the partitions of the topics that exist and that the caller may describe, by topic. */
@@ -156,12 +170,14 @@ export function positionsOf(
 ): { log: Log; offset: number | null; lagMax: number }[] {
   if (group.offsets === undefined) return [];
   const positions = [];
+  const assigned = new Set(group.assigned?.map(partitionName));
   for (const topic of topics) {
     const committed = group.offsets.get(topic);
     const isSubscribed = group.subscribed?.has(topic) === true;
     for (const log of logs.get(topic) ?? []) {
       const progress = committed?.get(log.partition);
-      if (log.range === undefined || (progress === undefined ? !isSubscribed : progress.error !== undefined)) continue;
+      const isRead = isSubscribed || (assigned.size > 0 && assigned.has(partitionName(log)));
+      if (log.range === undefined || (progress === undefined ? !isRead : progress.error !== undefined)) continue;
       const offset =
         (progress?.offset ?? null) === null && group.summary.type !== 'share'
           ? uncommittedStart(group.membership ?? { members: [] }, group.starts?.get(partitionName(log)), log.range)

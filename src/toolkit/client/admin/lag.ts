@@ -1,4 +1,4 @@
-/** Measures how far a group is behind the end of each partition that it subscribes to or has committed an offset for. */
+/** Measures how far a group is behind the end of each partition that it reads or has committed an offset for. */
 
 import { quoted } from '../../../base/phrases.ts';
 import type { TopicPartition } from '../../../base/topic-partition.ts';
@@ -6,7 +6,7 @@ import type { GroupPartition } from '../../public/groups.ts';
 import { partitionError } from '../request-errors.ts';
 import { committedOffsets } from './committed-offsets.ts';
 import { holdersOf } from './holders.ts';
-import { readTopicsOf } from './last-subscription.ts';
+import { maySelfAssign, readTopicsOf } from './last-subscription.ts';
 import { locate, logRanges } from './log-offsets.ts';
 import type { FoundGroup } from './membership.ts';
 import { type LogPosition, type NextRecord, nextRecords } from './next-record.ts';
@@ -48,8 +48,12 @@ export async function lagOf(group: FoundGroup, { fromStarts = false } = {}): Pro
   );
   const progress = new Map(offsets.map((each) => [partitionName(each), each]));
 
-  const { located, hiddenTopics } = await locate(client, [...subscribed, ...offsets.map(({ topic }) => topic)]);
-  const relevant = located.filter((each) => subscribed.has(each.topic) || progress.has(partitionName(each)));
+  const assigned = (maySelfAssign(group) && (await client.insight?.selfAssigned([group.id]))?.get(group.id)) || [];
+  const single = [...offsets, ...assigned];
+  const singleNames = new Set(single.map(partitionName));
+
+  const { located, hiddenTopics } = await locate(client, [...subscribed, ...single.map(({ topic }) => topic)]);
+  const relevant = located.filter((each) => subscribed.has(each.topic) || singleNames.has(partitionName(each)));
   const ranges = await logRanges(client, relevant);
 
   const isUncommitted = (each: TopicPartition): boolean => (progress.get(partitionName(each))?.offset ?? null) === null;

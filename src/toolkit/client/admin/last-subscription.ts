@@ -43,3 +43,8 @@ export async function readTopicsOf(
 export function hasSubscribers({ protocolType }: Pick<Membership, 'protocolType'>): boolean {
   return protocolType === 'consumer' || protocolType === 'share';
 }
+
+/** The coordinator accepts the commits of consumers that assign their own partitions only while a group has no members. */
+export function maySelfAssign({ type, members }: Pick<Membership, 'type' | 'members'>): boolean {
+  return members.length === 0 && type !== 'share';
+}

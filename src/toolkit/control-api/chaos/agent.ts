@@ -18,6 +18,7 @@ import { GroupMembers, type KnownMember } from './group-members.ts';
 import { allLanes } from './lanes.ts';
 import { skippablePartitions } from './offset-reset.ts';
 import type { Sighting } from './sighting.ts';
+import { UntestedRanges } from './untested-ranges.ts';
 
 export interface Assignment extends Pick<RunSettings, 'id' | 'clientId' | 'group' | 'topic' | 'intensity' | 'kinds'> {
   readonly directorId: number;
@@ -202,6 +203,7 @@ export const leaveRun: NodeOperation<string | null, null> = {
     if (id === null) {
       clearHistory(node);
       node.lasting(CommitWatches).all = [];
+      node.lasting(UntestedRanges).all = [];
     }
     return null;
   },

@@ -21,6 +21,7 @@ import { type Hit, hitWithRule, requestHit } from './hit-reports.ts';
 import type { Effect } from './lanes.ts';
 import { Schedule, type Step } from './schedule.ts';
 import { remember, Scope, type Sighting } from './sighting.ts';
+import type { LogEnd } from './untested-ranges.ts';
 
 export type RunSettings = Omit<ChaosReport, 'state' | 'faultCount' | 'faults' | 'experiments' | 'commitIntervalMs'>;
 
@@ -44,6 +45,8 @@ export class ChaosRun {
   readonly experiments: Experiments;
   /** A reset keeps the run only for the callers that know its ID. */
   wasReset = false;
+  /** The ends of the logs at the start of a run that is expected to cause faults, until its stop has compared them. */
+  initialEnds: readonly LogEnd[] | null = null;
   /** The latest incarnation of the directing broker. */
   node: TestkitNode;
   readonly #schedule: Schedule;

@@ -18,6 +18,7 @@ import { DirectedRuns, director, lastDirectedRun, unknownRun } from './director.
 import type { ExperimentPlan } from './experiments.ts';
 import { existingMembers, type KnownMember } from './group-members.ts';
 import { allExperiments, allKinds, EXPERIMENT_KINDS } from './lanes.ts';
+import { logEnds, untestedRanges } from './untested-ranges.ts';
 import type { Application } from './workload.ts';
 
 const ID_BYTES = 4;
@@ -145,6 +146,9 @@ export async function startChaos(
       previous?.wasReset === false ? [previous.report(), ...others] : others,
       run,
     );
+    // `ottla check` passes its application, and reports the experiments that missed by itself.
+    const expectsFaults = intensity !== 'gentle' && input.experiments?.length !== 0 && application === undefined;
+    if (expectsFaults) run.initialEnds = await logEnds(cluster);
     const findMembers = ({ client }: Session) => client.retrying(() => existingMembers(client, run.settings));
     await assign(home, run, input.crash === true ? await inSession({ cluster, caller: 'owner' }, findMembers) : []);
   } catch (error) {
@@ -199,7 +203,8 @@ export async function latestRun(cluster: ClusterLinks): Promise<ChaosReport | nu
 }
 
 export async function chaosStatus({ cluster }: Session): Promise<ChaosStatus> {
-  return { run: await latestRun(cluster), availableKinds: availableKinds(cluster) };
+  const [run, untested] = await Promise.all([latestRun(cluster), untestedRanges(cluster)]);
+  return { run, availableKinds: availableKinds(cluster), untested };
 }
 
 export function describeChaos({ cluster }: Session, { id }: { id: string }): Promise<ChaosReport> {
@@ -229,6 +234,9 @@ export async function stopChaos(
   await endRun(session, id, false);
   await callReachable(cluster, leaveRun, id, CALL_TIMEOUT_MS);
   const report = await describeChaos(session, { id });
+  // Output that was held and then released is no fault, but it has tested the application.
+  if (report.faultCount === 0 && !report.experiments.some(({ state }) => state === 'met'))
+    await callDirector(cluster, director.endedWithoutFault, { id, ends: await logEnds(cluster) });
   if (report.faultCount >= afterFaults) return report;
   const outcome = `Chaos with seed ${report.seed} stopped after ${counted(report.faultCount, 'fault')} instead of ${afterFaults}`;
   if (wasEnded) throw new TestkitError('OTTLA_TIMEOUT', `${outcome}, because a reset or another call ended it.`);

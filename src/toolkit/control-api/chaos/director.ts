@@ -6,6 +6,7 @@ import type { NodeOperation } from '../link/cluster-links.ts';
 import type { ChaosRun, Verdict } from './chaos-run.ts';
 import type { Hit } from './hit-reports.ts';
 import type { Sighting } from './sighting.ts';
+import { type LogEnd, UntestedRanges } from './untested-ranges.ts';
 
 const RUNS_MAX = 20;
 
@@ -70,6 +71,13 @@ export const director = {
   outlasted: onRun('outlasted', (run) => run.outlasted),
   progress: onRun('progress', (run) => run.progress),
   report: onRun('report', (run) => run.report()),
+  endedWithoutFault: onRun('endedWithoutFault', (run, { ends }: { ends: readonly LogEnd[] }) => {
+    const { node, settings, initialEnds, wasReset } = run;
+    if (initialEnds !== null && !wasReset)
+      node.lasting(UntestedRanges).add(settings.seed, { before: initialEnds, after: ends });
+    run.initialEnds = null;
+    return null;
+  }),
   end: onRun('end', (run, how: { isReset: boolean }) => {
     run.end(how);
     return null;

@@ -11,6 +11,7 @@ import { chaosStatus, describeChaos, finishCrash, startChaos, stopChaos, waitFor
 import { director, lastDirectedRun } from './director.ts';
 import { allExperiments, allKinds } from './lanes.ts';
 import { partitionsReadFromEnd } from './offset-reset.ts';
+import { readLogEnds, readUntestedRanges } from './untested-ranges.ts';
 
 const ofRun = <Fields extends v.ObjectEntries>(fields: Fields) =>
   v.strictObject({ id: name('The ID of the run.'), ...fields });
@@ -62,6 +63,8 @@ export const chaosNodeOperations = (): NodeOperations => [
   assignRun,
   leaveRun,
   partitionsReadFromEnd,
+  readLogEnds,
+  readUntestedRanges,
   watchConnections,
   expireDeadMembers,
   quiesceBroker,

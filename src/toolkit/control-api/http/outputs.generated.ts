@@ -1405,6 +1405,18 @@ export const TYPES = {
       'commitIntervalMs',
     ],
   },
+  UntestedRange: {
+    type: 'object',
+    description: 'The offsets of one partition that were written during a run of chaos that ended without a fault.',
+    properties: {
+      seed: { type: 'integer', description: 'The seed of that run.' },
+      topic: { type: 'string' },
+      partition: { type: 'integer' },
+      startOffset: { type: 'integer' },
+      endOffset: { type: 'integer', description: 'The offset after the last one that was written.' },
+    },
+    required: ['seed', 'topic', 'partition', 'startOffset', 'endOffset'],
+  },
   ChaosStatus: {
     type: 'object',
     description: 'The state of chaos in a cluster.',
@@ -1433,8 +1445,14 @@ export const TYPES = {
         },
         description: 'The kinds that this cluster allows, without `crash`.',
       },
+      untested: {
+        type: 'array',
+        items: { $ref: '#/components/schemas/UntestedRange' },
+        description:
+          'What was written during the runs since the last reset that ended without a fault. `verifyDelivery` refuses it as input.',
+      },
     },
-    required: ['run', 'availableKinds'],
+    required: ['run', 'availableKinds', 'untested'],
   },
   CrashMoment: {
     type: 'object',

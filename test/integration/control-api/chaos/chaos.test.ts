@@ -149,16 +149,75 @@ test('a narrowed run spares other clients and topics, and a timeout names its sc
   expect((await chaos.report()).state).toBe('stopped');
 });
 
-test('a delivery check that passes says that chaos caused no fault', async () => {
-  const kafka = await started();
-  const chaos = await kafka.chaos({ clientId: 'ap' });
-  await kafka.produce('orders', [{ key: 'a', value: '0' }]);
-  await kafka.produce('other', [{ key: 'a', value: '0' }]);
-  await chaos.stop();
-  const note = 'Chaos caused no fault';
-  expect((await kafka.verifyDelivery({ from: 'orders', to: 'other' })).notes).toEqual([expect.stringContaining(note)]);
-  const result = await clientCli('--bootstrap', kafka.bootstrapServers)('verify orders other');
-  expect(result).toMatchObject({ exitCode: 0, stderr: expect.stringContaining(note) });
+describe('after a run without a fault, a delivery check', () => {
+  const check = { from: 'orders', to: 'other' };
+  const UNTESTED = /chaos ended without a fault.* 1 input .*orders-0 offset 1, .*seed 7/;
+
+  async function deliver(kafka, key) {
+    // An old timestamp must not hide when the record was written.
+    for (const topic of ['orders', 'other']) await kafka.produce(topic, [{ key, value: '0', timestamp: 1000 }]);
+  }
+
+  async function afterRun(settings, options = {}) {
+    const kafka = await started(options);
+    await deliver(kafka, 'before');
+    const chaos = await kafka.chaos({ seed: 7, ...settings });
+    await deliver(kafka, 'during');
+    await chaos.stop();
+    await deliver(kafka, 'after');
+    await chaos.stop();
+    return kafka;
+  }
+
+  test.each([
+    [{ clientId: 'ap' }, {}],
+    [{ experiments: ['retriable-write-error'] }, {}],
+    [{}, { brokers: 3 }],
+  ])('refuses the input of that run (%j, %j)', async (settings, options) => {
+    const kafka = await afterRun(settings, options);
+    await expect(kafka.verifyDelivery(check)).rejects.toMatchObject({
+      code: 'OTTLA_INVALID_ARGUMENT',
+      message: expect.stringMatching(UNTESTED),
+    });
+    const result = await clientCli('--bootstrap', kafka.bootstrapServers)('verify orders other');
+    expect(result).toMatchObject({ exitCode: 2, stderr: expect.stringMatching(UNTESTED) });
+  });
+
+  test('refuses it despite a later run with faults, until a reset', async () => {
+    const kafka = await afterRun({});
+    const chaos = await kafka.chaos({ experiments: ['retriable-write-error'] });
+    expect(await clientOf(kafka).produce(1, 'other')).toBe('NOT_LEADER_OR_FOLLOWER');
+    await deliver(kafka, 'tested');
+    await chaos.stop();
+    await expect(kafka.verifyDelivery(check)).rejects.toThrow(UNTESTED);
+
+    await kafka.chaos();
+    await kafka.reset();
+    await deliver(kafka, 'next');
+    expect(await kafka.verifyDelivery(check)).toMatchObject({ inputs: 1, notes: [] });
+  });
+
+  test('passes with a note on other input', async () => {
+    const kafka = await afterRun({});
+    const note = expect.stringContaining('Chaos caused no fault');
+    expect(await kafka.verifyDelivery({ ...check, filter: 'offset != 1' })).toMatchObject({ inputs: 2, notes: [note] });
+
+    await kafka.deleteTopic('orders');
+    await kafka.createTopic('orders');
+    for (const key of ['a', 'b']) await deliver(kafka, key);
+    const result = await clientCli('--bootstrap', kafka.bootstrapServers)('verify orders other');
+    expect(result).toMatchObject({ exitCode: 0, stderr: note });
+  });
+
+  test('still reports a violation', async () => {
+    const kafka = await afterRun({});
+    await kafka.produce('orders', [{ key: 'lost', value: '0' }]);
+    await expect(kafka.verifyDelivery(check)).rejects.toMatchObject({ code: 'OTTLA_DELIVERY_VIOLATED' });
+  });
+
+  test.each([{ intensity: 'gentle' }, { experiments: [] }])('passes if the run had %j', async (settings) => {
+    expect(await (await afterRun(settings)).verifyDelivery(check)).toMatchObject({ inputs: 3 });
+  });
 });
 
 test('a wait for a crash gets no moment without an application', async () => {

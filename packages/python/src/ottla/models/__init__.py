@@ -898,6 +898,19 @@ class ChaosReport:
 
 
 @dataclasses.dataclass(frozen=True)
+class UntestedRange:
+    """The offsets of one partition that were written during a run of chaos that ended without a fault."""
+
+    seed: int
+    """The seed of that run."""
+    topic: str
+    partition: int
+    start_offset: int
+    end_offset: int
+    """The offset after the last one that was written."""
+
+
+@dataclasses.dataclass(frozen=True)
 class ChaosStatus:
     """The state of chaos in a cluster."""
 
@@ -905,6 +918,10 @@ class ChaosStatus:
     """The current run, or else the last one since the start or the last reset."""
     available_kinds: list[ChaosKind]
     """The kinds that this cluster allows, without `crash`."""
+    untested: list[UntestedRange]
+    """What was written during the runs since the last reset that ended without a fault. `verify_delivery` refuses it as
+    input.
+    """
 
 
 @dataclasses.dataclass(frozen=True)
@@ -1375,4 +1392,5 @@ __all__ = [
     "TopicSummary",
     "TransactionPartition",
     "TrimmedPartition",
+    "UntestedRange",
 ]

@@ -9,7 +9,10 @@ import org.jspecify.annotations.Nullable;
  *
  * @param run The current run, or else the last one since the start or the last reset.
  * @param availableKinds The kinds that this cluster allows, without {@code crash}.
+ * @param untested What was written during the runs since the last reset that ended without a fault. {@code
+ * verifyDelivery} refuses it as input.
  */
 public record ChaosStatus(
     @Nullable ChaosReport run,
-    List<ChaosKind> availableKinds) {}
+    List<ChaosKind> availableKinds,
+    List<UntestedRange> untested) {}
