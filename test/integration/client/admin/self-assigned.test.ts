@@ -60,7 +60,7 @@ async function clientOf(kafka, clientId = 'app') {
 }
 
 describe('a consumer that assigns its own partitions', () => {
-  it.each(['broker', 'cluster'])('has lag in those without a commit, also after it has left (%s)', async (kind) => {
+  it.each(['broker', 'processes'])('has lag in those without a commit, also after it has left (%s)', async (kind) => {
     const kafka = await started(kind);
     const consumer = await clientOf(kafka);
     await consumer.lookUp([0, 1]);
