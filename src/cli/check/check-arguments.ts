@@ -21,6 +21,8 @@ interface CheckFlags extends DeliveryFlags {
   feedCommand?: string;
   savedCommand?: string;
   dependency?: string[];
+  deadLetterTopic?: string[];
+  excludeTopic?: string[];
   poison?: string;
   tombstone?: boolean;
   strict?: boolean;
@@ -35,6 +37,8 @@ export interface CheckArguments extends BrokerArguments {
   /** The service's program and its arguments. */
   readonly words: readonly string[];
   readonly delivery: Delivery;
+  readonly deadLetterTopics: readonly string[];
+  readonly excludedTopics: readonly string[];
   readonly dependencies: readonly DependencyAddress[];
   readonly flags: CheckFlags;
 }
@@ -66,6 +70,8 @@ export function defineCheck(
         'a shell command that gives the service the input {id}; every topic is then an output',
       ).conflicts(['value', 'key', 'header', 'input', 'poison', 'tombstone', 'filter']),
     )
+    .option('--dead-letter-topic <topic>', 'an output for dead letters, whatever its name; repeatable', collectText)
+    .option('--exclude-topic <topic>', 'do not compare this topic, although inputs reach it; repeatable', collectText)
     .option('--ids-command <command>', 'a shell command that prints the IDs that arrived outside Kafka')
     .option('--saved-command <command>', 'a shell command that prints the saved IDs, each of which must reach a topic')
     .option(
@@ -112,6 +118,9 @@ export function defineCheck(
     const isFed = flags.feedCommand !== undefined;
     const from = isFed ? [] : [...new Set(inputs.split(','))];
     const to = [...new Set([...(isFed ? [inputs] : []), ...outputs].flatMap((each) => each.split(',')))];
+    const [deadLetterTopics, excludedTopics] = [flags.deadLetterTopic, flags.excludeTopic].map((names = []) =>
+      names.flatMap((each) => each.split(',')),
+    ) as [string[], string[]];
 
     if (flags.feedCommand?.includes('{id}') === false)
       check.error('error: --feed-command must contain {id}, which becomes the unique number of each input.');
@@ -120,15 +129,27 @@ export function defineCheck(
     if (to.length === 0 && flags.idsCommand === undefined) {
       check.error('error: give either the output topics, as in "ottla check orders paid", or --ids-command.');
     }
-    const both = from.find((topic) => to.includes(topic));
+    const outputTopics = [...new Set([...to, ...deadLetterTopics])];
+    const compared = excludedTopics.find((topic) => [...from, ...outputTopics].includes(topic));
+    if (compared !== undefined) check.error(`error: topic ${quoted(compared)} cannot be both named and excluded.`);
+    const both = from.find((topic) => outputTopics.includes(topic));
     if (both !== undefined) check.error(`error: topic ${quoted(both)} cannot be both an input and an output.`);
     if ('chaos' in flags) check.error('error: leave out --chaos, because the check injects its own faults.');
 
     const { id, ...rules } = deliveryRules(flags);
     // With a feed command, the outputs are the only records.
-    const delivery = { from, to, ...(id && (isFed ? { outputId: id } : { id })), ...rules };
+    const delivery = { from, to: outputTopics, ...(id && (isFed ? { outputId: id } : { id })), ...rules };
     const dependencies = dependenciesOf(check, flags);
-    select({ kind: 'check', words, delivery, dependencies, flags, ...brokerArguments(check, start) });
+    select({
+      kind: 'check',
+      words,
+      delivery,
+      deadLetterTopics,
+      excludedTopics,
+      dependencies,
+      flags,
+      ...brokerArguments(check, start),
+    });
   });
 }
 

@@ -29,6 +29,7 @@ export class CommandFeeder implements Feeder {
   readonly #numbers: InputNumbers;
   readonly #shell: Shell;
   readonly #offered: number[] = [];
+  readonly #newInputs: RecordData[] = [];
   readonly #accepted = new Set<number>();
   readonly #running = new Set<ChildProcess>();
 
@@ -46,10 +47,8 @@ export class CommandFeeder implements Feeder {
     for (let left = count; left > 0 && this.#running.size < RUNNING_MAX; left -= 2) this.#offer(this.#numbers.take());
   }
 
-  async inputs(): Promise<RecordData[]> {
-    return this.#offered.map((number, offset) => {
-      return { ...PARTITION, offset, timestamp: 0, key: Buffer.from(String(number)), value: null, rawHeaders: [] };
-    });
+  newInputs(): RecordData[] {
+    return this.#newInputs.splice(0);
   }
 
   numberOf({ offset }: Place): number {
@@ -75,6 +74,15 @@ export class CommandFeeder implements Feeder {
       env: { ...this.#shell.env, OTTLA_INSTANCE: String(this.#offered.length % instances) },
       stdio: ['ignore', 'ignore', 'pipe'],
       detached: !IS_WINDOWS,
+    });
+    const key = Buffer.from(String(number));
+    this.#newInputs.push({
+      ...PARTITION,
+      offset: this.#offered.length,
+      timestamp: 0,
+      key,
+      value: null,
+      rawHeaders: [],
     });
     this.endOffsets.set(partitionName(PARTITION), this.#offered.push(number));
     this.#running.add(child);

@@ -48,10 +48,12 @@ export async function newTrial(session: Session, broker: TemporaryBroker, comman
   });
 }
 
-function specOf({ delivery, flags }: CheckArguments): CheckSpec {
+function specOf({ delivery, deadLetterTopics, excludedTopics, flags }: CheckArguments): CheckSpec {
   const { instances, timeout, keyFormat, poison, tombstone, strict, failOnWarning } = flags;
   return {
     delivery,
+    deadLetterTopics,
+    excludedTopics,
     instances,
     timeoutMs: timeout,
     keyFormat,

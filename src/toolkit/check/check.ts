@@ -12,16 +12,15 @@
 import { counted } from '../../base/phrases.ts';
 import { isRetriable } from '../client/request-errors.ts';
 import { unreachable } from './dependency.ts';
-import { divertedText } from './diverted-records.ts';
 import type { Experiment, Outcome, Round } from './experiment.ts';
 import { EXPERIMENTS } from './experiment-list.ts';
 import { createTopics, noFaults } from './experiments/no-faults.ts';
 import { failure } from './failure.ts';
 import type { Violation } from './judge.ts';
-import { isDeadLetterName } from './outputs.ts';
 import { passOf } from './pass.ts';
 import { inconclusive, resultOf } from './result.ts';
 import { settle } from './settle.ts';
+import { SideTopics } from './side-topics.ts';
 import { explainStuckService, hasStopped } from './stuck-service.ts';
 import type { Trial } from './trial.ts';
 import {
@@ -33,9 +32,11 @@ import {
   type Warning,
 } from './verdict.ts';
 import { stalled } from './warnings.ts';
+import { allTopics } from './write-faults.ts';
 
 interface Judged extends Outcome {
   readonly finding?: Finding;
+  readonly isUndecided?: boolean;
 }
 
 /** Rejects only for invalid input. The service is dead afterwards. */
@@ -49,10 +50,12 @@ class Check {
   readonly #warnings: Warning[] = [];
   /** In these, the service has resumed after a long pause. Their other rounds do not wait for that again. */
   readonly #backedOff = new Set<Experiment>();
+  readonly #sideTopics: SideTopics;
   #retriedMs = Infinity;
 
   constructor(trial: Trial) {
     this.#trial = trial;
+    this.#sideTopics = new SideTopics(trial);
   }
 
   async run(): Promise<CheckResult> {
@@ -84,11 +87,10 @@ class Check {
       });
       this.#results.set(experiment, { name, state: finding ? 'failed' : isMet ? 'met' : 'missed', description });
       if (finding !== undefined) return finding;
-      assertNamed(trial, experiment);
       await plan.verify?.();
       last.push(...(plan.lastRounds ?? []).map((round) => [experiment, round] as const));
     }
-    const finding = await this.#runLast(last);
+    const finding = (await this.#runLast(last)) ?? (await this.#runLast(this.#sideTopics.rounds()));
     if (finding !== undefined) return finding;
     const pass = await passOf(trial, this.#retriedMs);
     return conclude([...this.#results.values()], { ...pass, acceptsGaps: trial.spec.acceptsGaps === true });
@@ -114,18 +116,20 @@ class Check {
     return { isMet: outcomes.every(({ isMet }) => isMet), description };
   }
 
-  /** What these rounds repeat or reorder cannot reach another experiment, so only a loss fails the check. */
-  async #runLast(rounds: readonly (readonly [Experiment, Round])[]): Promise<Finding | undefined> {
+  /** What these rounds reorder cannot reach another experiment, so a reordering fails the check only if the user has asked for order. */
+  async #runLast(rounds: Iterable<readonly [Experiment, Round]>): Promise<Finding | undefined> {
     for (const [experiment, round] of rounds) {
       const { name, state, description: earlier } = this.#results.get(experiment)!;
-      const { isMet, description, finding } = await this.#attempt(experiment, round, true).catch(undecided);
+      const { isMet, description, finding, isUndecided } = await this.#attempt(experiment, round, true).catch(
+        undecided,
+      );
+      if (!isMet && round.isOptional && !isUndecided) continue;
       this.#results.set(experiment, {
         name,
         state: finding ? 'failed' : isMet ? state : 'missed',
         description: `${earlier} ${description}`,
       });
       if (finding !== undefined) return finding;
-      assertNamed(this.#trial, experiment);
     }
     return undefined;
   }
@@ -140,7 +144,12 @@ class Check {
     const trial = this.#trial;
     const { cluster, spec } = trial;
     const groups = trial.progress.groups.map(({ id }) => id);
-    const application = { inputs: spec.delivery.from, outputs: spec.delivery.to, groups };
+    const application = {
+      inputs: spec.delivery.from,
+      outputs: allTopics(trial).filter((topic) => !spec.delivery.from.includes(topic)),
+      groups,
+      commitIntervalMs: trial.usualIntervalMs || undefined,
+    };
     if (experiment !== noFaults) trial.begin(experiment.name);
     const id = await cluster.startChaos(round.directed ? [round.directed] : [], application);
     const { outcome, violation } = await this.#injectAndJudge(experiment, round, id).catch(async (error: unknown) => {
@@ -149,8 +158,9 @@ class Check {
       throw error;
     });
     trial.measured(await cluster.backend('stopChaos', { id }));
+    this.#sideTopics.roundEnded(experiment, round);
     if (violation === null) return outcome;
-    if (violation.kind !== 'lost' && isLast)
+    if (violation.kind === 'reordered' && isLast && spec.delivery.ordered !== true)
       return { ...outcome, description: `${outcome.description} It lost nothing, but ${harmText(violation)}.` };
     const description = outcome.descriptionIfFailed ?? outcome.description;
     const finding = await failure(
@@ -178,7 +188,7 @@ class Check {
     const aftermath = {
       wasKilled: service.killTime !== killTime,
       // An endpoint may refuse input after any fault, because its caller is told.
-      mayStop: experiment.mayStopService === true || (hasFault && !feeder.redelivers),
+      mayStop: (round.mayStopService ?? experiment.mayStopService) === true || (hasFault && !feeder.redelivers),
       watchesStall: service.exitCount === exitCount && !hasStalled && !this.#backedOff.has(experiment),
       parkedMs: round.parkedMs ?? 0,
       recoveryMs: hasFault ? Math.max(trial.spec.timeoutMs, trial.stallMs) + 2 * trial.usualIntervalMs : Infinity,
@@ -195,18 +205,10 @@ class Check {
 }
 
 function undecided(error: unknown): Judged {
-  if (!(error instanceof Inconclusive)) throw error;
-  return { isMet: false, description: `Its last round was not decided, because ${error.message}` };
+  if (!(error instanceof Inconclusive) || error.missing === 'unnamed-topic') throw error;
+  return { isMet: false, isUndecided: true, description: `Its last round was not decided, because ${error.message}` };
 }
 
 function harmText({ kind, count }: Violation): string {
   return `${kind} ${counted(count, 'record')}`;
-}
-
-/** Only the user knows whether a record is safe in another topic, unless it is a dead letter after a fault. */
-function assertNamed({ outputs, progress }: Trial, experiment: Experiment): void {
-  for (const { name, records } of outputs.counts(progress.cases)) {
-    if (outputs.names.includes(name) || (experiment !== noFaults && isDeadLetterName(name))) continue;
-    throw new Inconclusive('unnamed-topic', divertedText(name, counted(records, 'record')));
-  }
 }

@@ -1,5 +1,4 @@
 /** What a check needs of its brokers. */
-import { type BinaryFormat, formatBinary } from '../../base/binary-formats.ts';
 import { groupDetails } from '../client/admin/groups.ts';
 import type { ClientSession } from '../client/client-session.ts';
 import type { Case } from '../client/delivery/ledger.ts';
@@ -14,6 +13,7 @@ import { callReachable } from '../control-api/link/cluster-links.ts';
 import { inSession, type Session } from '../control-api/session.ts';
 import { expireMember } from '../control-api/time/expire-member.ts';
 import type { ChaosExperimentName } from '../public/chaos.ts';
+import { TestkitError } from '../public/errors.ts';
 import type { KafkaEvent } from '../public/events.ts';
 import type { Explanation } from '../public/explain.ts';
 import type { GroupDetails } from '../public/groups.ts';
@@ -28,8 +28,8 @@ export interface CheckedCluster {
   readonly session: ClientSession;
   readonly backend: Backend;
   readonly brokerCount: number;
-  /** Returns all records. A key that fits `keyFormat` becomes its text, so that it matches the same ID in a field or a row. */
-  read(topic: string, keyFormat?: BinaryFormat): Promise<RecordData[]>;
+  /** Returns the records from these offsets on, by partition. */
+  read(topic: string, offsets: ReadonlyMap<number, number>): Promise<RecordData[]>;
   /** The lag includes the records that the group has skipped by starting at the end. */
   group(id: string): Promise<GroupDetails>;
   /** Returns the run's ID. */
@@ -57,7 +57,7 @@ export function checkedCluster(session: Session, backend: Backend): CheckedClust
     session,
     backend,
     brokerCount: session.cluster.memberIds().length,
-    read: (topic, keyFormat) => readTopic(session, topic, keyFormat),
+    read: (topic, offsets) => readTopic(session, topic, offsets),
     group: (id) => groupDetails(session, id),
     startChaos: async (experiments, application) =>
       (await startChaos(session, { experiments, crash: true }, application)).id,
@@ -79,19 +79,19 @@ export function checkedCluster(session: Session, backend: Backend): CheckedClust
   };
 }
 
+export function ignoreMissing(error: unknown): [] {
+  if (error instanceof TestkitError && error.code === 'OTTLA_NOT_FOUND') return [];
+  throw error;
+}
+
 /** Whether the event is the check's own removal of a member, or the rebalance that follows it. */
 export function isOwnRemoval({ details }: KafkaEvent): boolean {
   return details['cause'] === 'chaos';
 }
 
-async function readTopic(session: Session, topic: string, keyFormat?: BinaryFormat): Promise<RecordData[]> {
-  const reader = await Reader.open(session, { topic });
-  const records: RecordData[] = [];
-  while (!reader.isCaughtUp) {
-    for (const record of await reader.poll()) {
-      const text = keyFormat && record.key && formatBinary(record.key, keyFormat);
-      records.push(text ? { ...record, key: Buffer.from(text) } : record);
-    }
-  }
-  return records;
+async function readTopic(session: Session, topic: string, offsets: ReadonlyMap<number, number>): Promise<RecordData[]> {
+  const reader = await Reader.open(session, { topic, from: { offsets } });
+  const polls: RecordData[][] = [];
+  while (!reader.isCaughtUp) polls.push(await reader.poll());
+  return polls.flat();
 }

@@ -1,48 +1,59 @@
-/** Looks for missing inputs in all topics. A dead letter may be in one that was not named, or have its ID elsewhere. */
-import { quoted } from '../../base/phrases.ts';
-import { type Input, isDeadLetterName } from './outputs.ts';
+/** Explains missing inputs by the topics that hold them. */
+import { counted, quoted } from '../../base/phrases.ts';
+import { isDeadLetterName } from '../client/delivery/expectation.ts';
+import { namingOf, topicGaps } from './gaps.ts';
+import type { Input } from './outputs.ts';
 import { hasArrived } from './progress.ts';
 import type { Trial } from './trial.ts';
+import { Inconclusive } from './verdict.ts';
 
 /**
- * Returns the topic of each input that it finds, by the input's number. Two kinds of topics excuse no loss: one that also
- * gets the inputs that succeed, such as an audit log, and one that the service reads itself, such as a retry topic.
+ * Returns a sentence for each topic that was not named, and that holds missing inputs. Once the usual outputs are known,
+ * a topic that gets inputs without faults, such as an audit log, excuses no loss. Neither does a step, unless it may hold
+ * dead letters.
  */
-export async function findDiverted(trial: Trial, missing: readonly Input[]): Promise<Map<number, string>> {
-  const { cluster, progress, outputs, spec } = trial;
-  const consumed = (await trial.groups()).flatMap(({ partitions }) => partitions.map(({ topic }) => topic));
-  const ordinary = outputs
-    .withoutFaults(progress.cases)
-    .filter((each) => hasArrived(each) && !outputs.isDiverted(each));
-  const found = new Map<number, string>();
-  for (const { name, internal } of await cluster.backend('listTopics', {})) {
-    if (internal || spec.delivery.from.includes(name) || outputs.mainTopics.includes(name)) continue;
-    if (consumed.includes(name) && !isDeadLetterName(name)) continue;
-    const held = await numbersIn(trial, name);
-    if (ordinary.some(({ number }) => held.has(number))) continue;
-    for (const { number } of missing) {
-      if (held.has(number) && (!found.has(number) || isDeadLetterName(name))) found.set(number, name);
-    }
+export function divertedTexts({ account, outputs }: Trial, missing: readonly Input[]): Map<string, string> {
+  const texts = new Map<string, string>();
+  for (const topic of account.withRole('gap', 'step')) {
+    const { name, counts, isOrdinary } = topic;
+    const isStep = account.roleOf(topic) === 'step';
+    if ((isOrdinary && outputs.sample.length > 0) || (isStep && !isDeadLetterName(name))) continue;
+    const { length } = missing.filter(({ number }) => counts.has(number));
+    if (length === 0) continue;
+    const otherWay = isStep ? '' : ` Otherwise, add --exclude-topic ${name}.`;
+    texts.set(
+      name,
+      `${counted(length, 'record')} went to ${quoted(name)}, which was not named. If that is intended, name it ${namingOf(topic)}.${otherWay}`,
+    );
   }
-  return found;
+  return texts;
 }
 
-/** Returns a topic of the service's own, such as a retry topic, that holds one of the inputs and whose start it skipped. */
-export async function findSkippedDetour(trial: Trial, inputs: readonly Input[]): Promise<string | null> {
-  const { from, to } = trial.spec.delivery;
-  for (const { cause, topic } of (await trial.cluster.backend('explain', {})).findings) {
-    if (cause !== 'started-at-latest' || topic === undefined || [...from, ...to].includes(topic)) continue;
-    const held = await numbersIn(trial, topic);
-    if (inputs.some(({ number }) => held.has(number))) return topic;
-  }
-  return null;
+/** Only the user knows whether a record is safe in another topic. */
+export function assertNotDiverted(trial: Trial): void {
+  const { progress } = trial;
+  const texts = divertedTexts(
+    trial,
+    progress.cases.filter((each) => !hasArrived(each) && progress.isPromised(each)),
+  );
+  if (texts.size === 0) return;
+  const others = [...topicGaps(trial)].flatMap(([name, text]) => (texts.has(name) ? [] : text));
+  throw new Inconclusive('unnamed-topic', [...texts.values(), ...others].join(' '));
 }
 
-/** Returns the numbers of the inputs that a topic's records contain anywhere. */
-export async function numbersIn({ cluster, numbers }: Trial, topic: string): Promise<Set<number>> {
-  return new Set((await cluster.read(topic)).flatMap((record) => numbers.inRecord(record)));
-}
-
-export function divertedText(topic: string, records: string): string {
-  return `${records} went to ${quoted(topic)}, which was not named. If that is intended, name it as another output.`;
+/** Returns a step that holds one of the inputs, and whose start the service has skipped. */
+export async function findSkippedDetour(
+  { account, cluster, spec }: Trial,
+  inputs: readonly Input[],
+): Promise<string | null> {
+  const { findings } = await cluster.backend('explain', {});
+  const found = account
+    .withRole('step')
+    .find(
+      ({ name, counts }) =>
+        !spec.delivery.from.includes(name) &&
+        inputs.some(({ number }) => counts.has(number)) &&
+        findings.some(({ cause, topic }) => cause === 'started-at-latest' && topic === name),
+    );
+  return found?.name ?? null;
 }

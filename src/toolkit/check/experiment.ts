@@ -5,6 +5,7 @@ import type { ChaosExperimentName } from '../public/chaos.ts';
 import { hasArrived } from './progress.ts';
 import type { Trial } from './trial.ts';
 import type { ExperimentResult, Warning } from './verdict.ts';
+import type { Destination } from './write-faults.ts';
 
 export interface Experiment {
   readonly name: string;
@@ -41,6 +42,10 @@ export interface Round {
   readonly directed?: ChaosExperimentName;
   /** The round is a variation whose work the service need not have. */
   readonly isOptional?: boolean;
+  /** The writes that the round fails. A topic that gets records meanwhile later gets its own faults while they fail again. */
+  readonly destination?: Destination | undefined;
+  /** It replaces the experiment's own. */
+  readonly mayStopService?: boolean;
   /** How long a correct service may keep a record in a store of its own after the fault. */
   readonly parkedMs?: number;
   /** It replaces the experiment's own. */
@@ -80,12 +85,12 @@ export function oneRound(trial: Trial, run: (trial: Trial) => Promise<Outcome>):
 }
 
 /**
- * Returns a round for each ordinary output topic, if there are several. A fault on all of them stops the service at its
+ * Returns a round for each ordinary output topic or step, if there are several. A fault on all of them stops the service at its
  * first write, which hides what it does about the others.
  */
-export function roundsByTopic(trial: Trial, run: (trial: Trial, topic: string) => Promise<Outcome>): Round[] {
+export function roundsByTopic(trial: Trial, roundOf: (topic: string) => Round): Round[] {
   const { mainTopics } = trial.outputs;
-  return mainTopics.length > 1 ? mainTopics.map((topic) => ({ run: () => run(trial, topic) })) : [];
+  return mainTopics.length > 1 ? mainTopics.map(roundOf) : [];
 }
 
 /**

@@ -30,7 +30,8 @@ export async function failure(trial: Trial, experiment: Experiment, violation: V
     (each) => kind === 'lost' && ['acks-below-all', 'sequence-reused'].includes(each.kind),
   );
   const lines = redelivers ? await historyOf(trial, violation) : feedHistoryOf(trial, violation);
-  if (kind === 'lost' && trial.outputs.required.length > 1) lines.push(whereabouts(trial, input));
+  if (kind === 'lost' && input.copies.size > 0) lines.push(whereabouts(trial, input));
+  if (kind === 'lost') lines.push(...stepsOf(trial, input));
   return {
     verdict: 'FAIL',
     cause: experiment.name,
@@ -45,13 +46,23 @@ export async function failure(trial: Trial, experiment: Experiment, violation: V
   };
 }
 
-/** Says which outputs lack an input that needs several. */
-function whereabouts({ outputs }: Trial, { copies }: Input): string {
-  const lacking = outputs.required.filter((names) => !names.some((name) => copies.has(name))).flat();
-  const missing = `missing from ${listed(lacking, outputName)}`;
-  return copies.size === 0
-    ? `It is ${missing}.`
-    : `It is in ${listed([...copies.keys()], outputName)}, but it is ${missing}.`;
+/** Says what an input lacks that has only some of its records. */
+function whereabouts({ outputs: { expectation } }: Trial, { copies }: Input): string {
+  const lacking = expectation.lacking(copies);
+  const [short] = lacking.filter((name) => copies.has(name));
+  if (short === undefined)
+    return `It is in ${listed([...copies.keys()], outputName)}, but it is missing from ${listed(lacking, outputName)}.`;
+  return `It has ${copies.get(short)} of its ${expectation.countsIn(short)[0]} records in ${outputName(short)}.`;
+}
+
+function stepsOf({ account }: Trial, { number }: Input): string[] {
+  return account
+    .withRole('step')
+    .filter(({ counts }) => counts.has(number))
+    .map(
+      ({ name }) =>
+        `It is in ${quoted(name)}, which the service reads back. If that holds dead letters, add --dead-letter-topic ${name}.`,
+    );
 }
 
 /** Names the bug behind a loss, where more is known than its occasion. */

@@ -15,6 +15,8 @@ export type Promises = (input: Place) => 'committed' | 'accepted' | 'saved' | nu
 export interface Feeder {
   /** While this is set, the other input topics get nothing. */
   onlyTopic?: string | null;
+  /** While this is set, only one partition of one topic gets input. */
+  isSingle?: boolean;
   readonly endOffsets: Offsets;
   readonly sampleCount: number;
   /** Whether the service gets an input again until it has promised it. */
@@ -25,7 +27,8 @@ export interface Feeder {
   prepare(): Promise<void>;
   /** Offers this many inputs to every partition. With `oddValue`, a record with that value, which needs no output, is among them. */
   feed(count: number, oddValue?: string | null): Promise<void>;
-  inputs(): Promise<RecordData[]>;
+  /** Returns the inputs that are new since the last call. `records` has what has been written to any topic since then. */
+  newInputs(records: readonly RecordData[]): RecordData[];
   numberOf(input: Place): number;
   /** The result does not change when the service promises more. */
   promises(seen: { readonly committed: Offsets; readonly saved: ReadonlySet<number> }): Promises;

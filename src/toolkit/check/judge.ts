@@ -8,7 +8,7 @@
 import { partitionName } from '../client/admin/phrases.ts';
 import type { Case, Findings, ViolationKind } from '../client/delivery/ledger.ts';
 import { isBelow, type Offsets } from './feeder.ts';
-import { type Input, isDeadLetterName } from './outputs.ts';
+import type { Input } from './outputs.ts';
 import { hasArrived, type Progress } from './progress.ts';
 
 export interface Observation {
@@ -56,8 +56,6 @@ export type Step =
   /** It waits like `wait`, and also reads where the open transactions start. */
   | { readonly action: 'wait-for-detours'; readonly until: (seen: Observation, open: readonly string[]) => boolean }
   | { readonly action: 'kill' }
-  /** The inputs count as arrived if they are in such a topic. */
-  | { readonly action: 'accept-diverted'; readonly inputs: Input[]; readonly isWanted: (topic: string) => boolean }
   /** It succeeds if one of the inputs is in a topic whose start the service has skipped. */
   | { readonly action: 'find-skipped'; readonly inputs: Input[] }
   /** The service is stuck, and the judge is not resumed. */
@@ -90,14 +88,12 @@ export function judge(rules: Rules, seen: Observation): Judging<Ruling> {
 /** Finds the violations that need no waiting, once nothing is missing. */
 export function repeatedOrReordered(
   { cases }: Progress,
-  { reordered }: Findings,
+  findings: Findings,
   { isOnce, isOrdered }: Record<'isOnce' | 'isOrdered', boolean>,
 ): Violation | null {
-  const repeated = isOnce ? cases.filter(({ outputCount }) => outputCount > 1) : [];
-  const total = cases.length;
-  if (repeated[0] !== undefined) return { kind: 'repeated', count: repeated.length, total, example: repeated[0] };
-  const [example] = isOrdered ? reordered.cases : [];
-  return example === undefined ? null : { kind: 'reordered', count: reordered.count, total, example };
+  const kind = isOnce && findings.repeated.count > 0 ? 'repeated' : 'reordered';
+  const [example] = kind === 'repeated' || isOrdered ? findings[kind].cases : [];
+  return example === undefined ? null : { kind, count: findings[kind].count, total: cases.length, example };
 }
 
 class Judge {
@@ -177,8 +173,7 @@ class Judge {
       if (recovery !== 'done') return false;
     }
     // A service whose connection stays broken may write only dead letters from now on.
-    const isLaterSuccess = ({ input, copies }: Input) =>
-      !isBelow(input, later) && ![...copies.keys()].some(isDeadLetterName);
+    const isLaterSuccess = (each: Input) => !isBelow(each.input, later) && hasArrived(each) && each.isOrdinary;
     const succeeds: Condition = (seen) => hasRecovered(seen, later) && seen.progress.cases.some(isLaterSuccess);
     return (
       (yield* this.#recover(succeeds, { timeoutMs: stallMs })) === 'done' &&
@@ -192,7 +187,6 @@ class Judge {
     const { quietMs, parkedMs } = this.#rules;
     yield* this.#require((seen) => hasRecovered(seen, later));
     yield* this.#require(this.#isDecided);
-    yield* this.#acceptDiverted(isDeadLetterName);
     const parkedUntilMs = this.#seen.nowMs + (isFinal ? parkedMs : 0);
     const isComplete: Condition = (seen) => this.#missing(seen).length === 0;
     // The wait begins again whenever a missing record has arrived during it.
@@ -210,7 +204,6 @@ class Judge {
       const deadlineMs = Math.max(nowMs + quietMs, parkedUntilMs);
       yield* this.#require((seen) => isComplete(seen) || seen.nowMs > deadlineMs, { extraMs: deadlineMs - nowMs });
     }
-    yield* this.#acceptDiverted((topic) => isFinal || isDeadLetterName(topic));
     return isComplete(this.#seen);
   }
 
@@ -225,11 +218,6 @@ class Judge {
 
   #missing(seen: Observation = this.#seen): Input[] {
     return this.#judged(seen).filter((each) => !hasArrived(each));
-  }
-
-  *#acceptDiverted(isWanted: (topic: string) => boolean): Judging<void> {
-    const inputs = this.#missing();
-    if (inputs.length > 0) yield* this.#do({ action: 'accept-diverted', inputs, isWanted });
   }
 
   *#require(until: Condition, waitOptions: WaitOptions = {}): Judging<void> {

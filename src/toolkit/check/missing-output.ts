@@ -4,8 +4,7 @@ import { counted, quoted } from '../../base/phrases.ts';
 import { listed, partitionName } from '../client/admin/phrases.ts';
 import { shownId } from '../client/delivery/record-ids.ts';
 import { invalid } from '../public/errors.ts';
-import { divertedText, findDiverted, numbersIn } from './diverted-records.ts';
-import { isForFailures } from './outputs.ts';
+import { assertNotDiverted, divertedTexts } from './diverted-records.ts';
 import { hasArrived } from './progress.ts';
 import { JSON_ROWS } from './rows.ts';
 import type { Trial } from './trial.ts';
@@ -22,22 +21,22 @@ export function neverConnected(): Inconclusive {
   );
 }
 
-/** The returned function rejects as soon as the outputs show that the IDs will never match, which saves the timeout. */
-export function watchIds(trial: Trial): () => Promise<void> {
-  const { rows, numbers, spec } = trial;
-  const topics = spec.delivery.to.filter((topic) => !isForFailures(topic));
+/** The returned function throws as soon as the outputs show that the IDs will never match, which saves the timeout. */
+export function watchIds(trial: Trial): () => void {
+  const { account, outputs, rows, numbers, spec } = trial;
+  const topics = spec.delivery.to.filter((topic) => !outputs.isForFailures(topic));
   let sinceMs = Infinity;
-  return async () => {
+  return () => {
     const { progress } = trial;
     const waiting = progress.cases.filter((each) => !hasArrived(each));
     if (rows?.isJson && topics.length === 0) {
       const printed = numbers.inText([...rows.everListed].join());
       if (waiting.some(({ number }) => printed.includes(number))) throw new Inconclusive('ids-command', JSON_ROWS);
     }
-    const [unmatched] = progress.comparison.unmatchedNotes();
+    const unmatched = outputs.unmatchedNote;
     if (unmatched === undefined || progress.arrivedCount > 0 || rows !== null) return;
-    const written = await Promise.all(topics.map((topic) => numbersIn(trial, topic)));
-    if (waiting.some((each) => progress.isPromised(each) && written.some((found) => found.has(each.number))))
+    const written = account.topics.filter(({ name }) => topics.includes(name));
+    if (waiting.some((each) => progress.isPromised(each) && written.some(({ counts }) => counts.has(each.number))))
       sinceMs = Math.min(sinceMs, trial.nowMs);
     if (trial.nowMs - sinceMs > MATCH_MS) throw unmatchedIds(unmatched);
   };
@@ -47,18 +46,19 @@ function unmatchedIds(example: string): Inconclusive {
   return new Inconclusive('no-output', `${example} Say what identifies a record with --id or --output-id.`);
 }
 
-export async function explainMissingOutput(trial: Trial): Promise<Error> {
+export function explainMissingOutput(trial: Trial): Error {
   const { progress, feeder } = trial;
   const { delivery } = trial.spec;
-  const { cases, groups, comparison, byPartition, arrivedCount } = progress;
+  const { cases, groups, byPartition, arrivedCount } = progress;
   if (cases.length === 0) return invalid('--filter excludes every input. It must match those that need an output.');
 
   if (arrivedCount > 0) {
+    assertNotDiverted(trial);
     const silent = byPartition.filter((each) => !each.some(hasArrived)).map(([first]) => partitionName(first!.input));
     return new Inconclusive('stuck', `it is stuck: no input of ${silent.join(', ')} has an output. ${SLOW_HINT}`);
   }
 
-  const [unmatched] = comparison.unmatchedNotes();
+  const unmatched = trial.outputs.unmatchedNote;
   if (groups.length === 0 && feeder.redelivers) {
     return new Inconclusive(
       'no-group',
@@ -77,8 +77,8 @@ export async function explainMissingOutput(trial: Trial): Promise<Error> {
   if (unmatched !== undefined) return unmatchedIds(unmatched);
 
   const none = `none of ${counted(cases.length, 'input')} has an output`;
-  const [elsewhere] = (await findDiverted(trial, cases)).values();
-  if (elsewhere !== undefined) return new Inconclusive('no-output', `${none}. ${divertedText(elsewhere, 'Records')}`);
+  const elsewhere = [...divertedTexts(trial, cases).values()];
+  if (elsewhere.length > 0) return new Inconclusive('no-output', [`${none}.`, ...elsewhere].join(' '));
 
   if (!feeder.redelivers)
     return new Inconclusive(

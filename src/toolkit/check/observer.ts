@@ -1,12 +1,10 @@
 /** Reads the state of the service from the broker and from its rows. */
 import { isOwnClient } from '../../base/client-traits.ts';
-import { Comparison } from '../client/delivery/comparison.ts';
 import type { ConnectedClient } from '../public/clients.ts';
-import { TestkitError } from '../public/errors.ts';
 import type { GroupDetails } from '../public/groups.ts';
-import { DISCONNECT_MS } from './cluster.ts';
+import { DISCONNECT_MS, ignoreMissing } from './cluster.ts';
 import { isBelow, type Offsets, type Promises } from './feeder.ts';
-import type { Outputs } from './outputs.ts';
+import type { Input, Outputs } from './outputs.ts';
 import { committedOffsets, hasArrived, Progress } from './progress.ts';
 import type { CheckSpec } from './spec.ts';
 import { POLLS_MIN, type Subject, survived } from './subject.ts';
@@ -35,6 +33,8 @@ export class Observer {
   /** Whether `progress` is out of date, because a query of rows has failed or is still running. */
   isStale = false;
   rowsFailure: Inconclusive | null = null;
+  /** The inputs that got a further record when they had already arrived and were promised. */
+  readonly lateNumbers = new Set<number>();
   readonly #spec: CheckSpec;
   readonly #subject: Subject;
   readonly #outputs: Outputs;
@@ -42,12 +42,11 @@ export class Observer {
   #query: { readonly startMs: number; readonly reading: Promise<Reading> } | null = null;
   #usualQueryMs = 0;
 
-  /** Throws a TestkitError if an expression is not valid. */
   constructor(spec: CheckSpec, subject: Subject, outputs: Outputs) {
     this.#spec = spec;
     this.#subject = subject;
     this.#outputs = outputs;
-    this.progress = new Progress(spec.delivery, [], { comparison: this.#newComparison() });
+    this.progress = new Progress(spec.delivery, []);
   }
 
   get hasOldConnection(): boolean {
@@ -67,9 +66,8 @@ export class Observer {
     await this.#readClients();
     // The promises are read before the outputs, so that a promise never seems to have come first.
     const groups = await this.groups();
-    const comparison = this.#newComparison();
     if (startOffsets === null) {
-      this.progress = new Progress(delivery, groups, { comparison });
+      this.progress = new Progress(delivery, groups);
       return;
     }
     const reading = await this.#awaitRows(groups, urgency);
@@ -78,10 +76,19 @@ export class Observer {
     const { lines, promiseOf } = reading;
     this.rowsFailure = lines instanceof Inconclusive ? lines : null;
     if (lines instanceof Inconclusive) return;
-    const inputs = (await feeder.inputs()).filter((record) => !isBelow(record, startOffsets));
-    const all = await this.#outputs.match(comparison, inputs, lines);
-    const cases = all.filter((each) => feeder.redelivers || promiseOf(each.input) !== null || hasArrived(each));
-    this.progress = new Progress(delivery, reading.groups, { comparison, cases, promiseOf });
+    const cases = (await this.#outputs.match(lines, reading.groups)).filter((each) =>
+      feeder.redelivers ? !isBelow(each.input, startOffsets) : promiseOf(each.input) !== null || hasArrived(each),
+    );
+    this.#noteLateRecords(cases);
+    this.progress = new Progress(delivery, reading.groups, { cases, promiseOf });
+  }
+
+  #noteLateRecords(cases: readonly Input[]): void {
+    const repeated = new Map(cases.filter(({ times }) => times > 1).map(({ number, times }) => [number, times]));
+    for (const before of this.progress.cases) {
+      const hasGrown = hasArrived(before) && (repeated.get(before.number) ?? 0) > before.times;
+      if (hasGrown && this.progress.isPromised(before)) this.lateNumbers.add(before.number);
+    }
   }
 
   /**
@@ -128,13 +135,4 @@ export class Observer {
     const isOverdue = cluster.session.clock.nowMs() - service.killTime > DISCONNECT_MS;
     if (isOverdue && this.#pollsWithOldConnection > POLLS_MIN) throw survived();
   }
-
-  #newComparison(): Comparison {
-    return new Comparison(this.#subject.cluster.session, this.#spec.delivery);
-  }
-}
-
-export function ignoreMissing(error: unknown): [] {
-  if (error instanceof TestkitError && error.code === 'OTTLA_NOT_FOUND') return [];
-  throw error;
 }

@@ -1,8 +1,14 @@
-/** The places where an input can arrive: the named topics, the rows of `--ids-command`, and topics that were not named. */
+/** The places where an input can arrive: the named topics, the rows of `--ids-command`, and dead letters. */
+
+import { formatBinary } from '../../base/binary-formats.ts';
 import { quoted } from '../../base/phrases.ts';
-import type { Comparison } from '../client/delivery/comparison.ts';
-import type { Case } from '../client/delivery/ledger.ts';
+import { Comparison } from '../client/delivery/comparison.ts';
+import { type Arrival, Expectation, isDeadLetterName } from '../client/delivery/expectation.ts';
+import type { Case, Findings } from '../client/delivery/ledger.ts';
+import { idOfValue } from '../client/delivery/record-ids.ts';
+import type { GroupDetails } from '../public/groups.ts';
 import type { RecordData } from '../public/records.ts';
+import type { Account } from './account.ts';
 import type { CheckSpec } from './spec.ts';
 import type { Subject } from './subject.ts';
 import type { OutputCount } from './verdict.ts';
@@ -10,157 +16,159 @@ import type { OutputCount } from './verdict.ts';
 /** The name of the output that is not a topic. */
 export const ROWS = '--ids-command';
 
-export interface Input extends Case {
+export interface Input extends Case, Arrival {
   readonly number: number;
-  /** How often it is in each output that has it. */
-  readonly copies: ReadonlyMap<string, number>;
+  /** Whether it is in a step, where the service has not committed it yet. */
+  readonly isParked: boolean;
 }
-
-export function isDeadLetterName(topic: string): boolean {
-  const words = topic.replace(/([a-z])([A-Z])/g, '$1 $2').replace(/[^a-z]/gi, ' ');
-  return /dl[qt]\b|\b(dead(letter\w*)?|errors?|failed|failures?|invalid|rejected|poison|parking\w*|quarantine)\b/i.test(
-    words,
-  );
-}
-
-export const isForFailures = (topic: string): boolean => isDeadLetterName(topic) || /retr(y|ies)/i.test(topic);
 
 export const outputName = (name: string): string => (name === ROWS ? `the rows of ${ROWS}` : quoted(name));
 
 export class Outputs {
   readonly names: readonly string[];
+  /** It has no patterns until the run without faults has ended. */
+  expectation = new Expectation([]);
+  /** The inputs from which the patterns were learnt. */
+  sample: readonly Input[] = [];
+  hasComparedOrder = false;
   readonly #spec: CheckSpec;
   readonly #subject: Subject;
-  /** By its number, the topic in which an input was found although no named output has its ID. */
-  readonly #diverted = new Map<number, string>();
-  /** The named outputs that get inputs without any failure. */
-  #ordinary: readonly string[] = [];
-  #required: readonly (readonly string[])[] = [];
-  /** The number of the last input that no fault can have hit. */
-  #lastWithoutFaults = Infinity;
+  readonly #account: Account;
+  /** It gets each record once, and so does not compare their order. */
+  readonly #comparison: Comparison;
+  readonly #inputs: RecordData[] = [];
+  readonly #records: Map<string, RecordData[]>;
+  readonly #numbers: number[] = [];
+  #rows: readonly string[] = [];
 
-  constructor(spec: CheckSpec, subject: Subject) {
+  /** Throws a TestkitError if an expression is not valid. */
+  constructor(spec: CheckSpec, subject: Subject, account: Account) {
     this.#spec = spec;
     this.#subject = subject;
+    this.#account = account;
     this.names = [...(subject.rows === null ? [] : [ROWS]), ...spec.delivery.to];
+    this.#comparison = new Comparison(subject.cluster.session, spec.delivery);
+    this.#records = new Map(spec.delivery.to.map((topic) => [topic, []]));
   }
 
-  /** The named topics that get the service's ordinary output. */
-  get mainTopics(): readonly string[] {
-    return this.#ordinary.filter((name) => name !== ROWS);
+  /** The named topics and the steps that get records without any fault. */
+  get mainTopics(): string[] {
+    return this.#account.withRole('output', 'step').flatMap(({ name, isOrdinary }) => (isOrdinary ? name : []));
   }
 
-  /** An input must reach one output of each of these sets, or else an output for failures. One must not hide a loss in another. */
-  get required(): readonly (readonly string[])[] {
-    return this.#required;
+  /** Whether the user expects a named output to stay empty unless something fails. */
+  isForFailures(name: string): boolean {
+    return isDeadLetterName(name) || /retr(y|ies)/i.test(name) || this.#spec.deadLetterTopics?.includes(name) === true;
   }
 
-  endInputWithoutFaults(): void {
-    this.#lastWithoutFaults = this.#subject.numbers.last;
+  learn(sample: readonly Input[]): void {
+    this.sample = sample;
+    this.expectation = new Expectation(sample.map(({ copies }) => copies));
+    this.#account.endRunWithoutFaults();
   }
 
-  withoutFaults(inputs: readonly Input[]): Input[] {
-    return inputs.filter(({ number }) => number <= this.#lastWithoutFaults);
+  /** An example of a record that matches no input. */
+  get unmatchedNote(): string | undefined {
+    return this.#comparison.unmatchedNotes()[0];
   }
 
-  isDiverted({ number }: Input): boolean {
-    return this.#diverted.has(number);
-  }
-
-  acceptDiverted(found: Iterable<readonly [number: number, topic: string]>): void {
-    for (const [number, topic] of found) this.#diverted.set(number, topic);
-  }
-
-  /** Learns from the inputs that arrived without any fault. */
-  learn(inputs: readonly Input[]): void {
-    const used = this.names.filter((name) => inputs.some(({ copies }) => copies.has(name)));
-    const hasAll = (names: readonly string[], some: readonly Input[]): boolean =>
-      some.every(({ copies }) => names.some((name) => copies.has(name)));
-    const ordinary = used.filter((name) => !isForFailures(name) || hasAll([name], inputs));
-    this.#ordinary = ordinary.length > 0 ? ordinary : used;
-
-    // An input that the service refuses, such as an invalid sample, need not be in an ordinary output.
-    const accepted = inputs.filter(({ copies }) => [...copies.keys()].every((name) => this.#ordinary.includes(name)));
-    const complete = this.#ordinary.filter((name) => hasAll([name], accepted));
-    const routes = this.#ordinary.filter((name) => !complete.includes(name));
-    this.#required = complete.map((name) => [name]);
-    if (routes.length > 0 && hasAll(routes, accepted)) this.#required = [...this.#required, routes];
-  }
-
-  /** Returns the outputs in which a loss could go unnoticed, because another output has the same inputs. */
-  masked(inputs: readonly Input[]): string[] {
-    const isMasked = (name: string, { copies }: Input): boolean => {
-      const peers = this.#required.find((names) => names.includes(name)) ?? this.names;
-      return copies.has(name) && peers.some((peer) => peer !== name && copies.has(peer));
-    };
-    const faultless = this.withoutFaults(inputs);
-    return this.names.filter((name) => !isForFailures(name) && faultless.some((each) => isMasked(name, each)));
-  }
-
-  /** Returns the topics that the service has used only for its failures. */
-  deadLetterTopics(inputs: readonly Input[]): string[] {
-    const used = this.counts(inputs).filter(({ records }) => records > 0);
-    return used.map(({ name }) => name).filter((name) => name !== ROWS && !this.#ordinary.includes(name));
-  }
-
-  async match(comparison: Comparison, inputs: RecordData[], rows: readonly string[]): Promise<Input[]> {
+  /** Reads the new records, and returns every input that needs an output. `groups` must have been read before this call. */
+  async match(rows: readonly string[], groups: readonly GroupDetails[]): Promise<Input[]> {
     const { feeder, numbers } = this.#subject;
-    await comparison.readInputs(sourceOf(inputs));
-    let cases = comparison.cases();
-    const allCopies = cases.map(() => new Map<string, number>());
-    for (const name of this.names) {
-      if (name !== ROWS) await comparison.readOutputs(sourceOf(await this.#read(name)));
-      else await comparison.readIds(feeder.redelivers ? rows : rows.map((row) => numbers.inText(row)[0] ?? row));
-      const before = cases;
-      cases = comparison.cases();
-      for (const [index, { outputCount }] of cases.entries()) {
-        const added = outputCount - before[index]!.outputCount;
-        if (added > 0) allCopies[index]!.set(name, added);
-      }
+    const [account, comparison] = [this.#account, this.#comparison];
+    const records = await account.readNew();
+    const inputs = new Set(feeder.newInputs(records));
+    const own = records.filter((record) => !inputs.has(record));
+    await comparison.readInputs(
+      sourceOf(
+        this.#inputs,
+        [...inputs].map((record) => this.#withTextKey(record)),
+      ),
+    );
+    for (const [topic, known] of this.#records) {
+      const added = own.filter((record) => record.topic === topic).flatMap((record) => this.#asOutputs(record));
+      await comparison.readOutputs(sourceOf(known, added));
     }
-    return cases.map((each, index) => {
-      const [number, copies] = [feeder.numberOf(each.input), allCopies[index]!];
-      const outputCount = this.#arrivals(copies);
-      const divertedTo = outputCount === 0 ? this.#diverted.get(number) : undefined;
-      if (divertedTo !== undefined) copies.set(divertedTo, 1);
-      return { ...each, number, copies, outputCount: divertedTo === undefined ? outputCount : 1 };
+
+    const cases = comparison.cases();
+    for (const { input } of cases.slice(this.#numbers.length)) this.#numbers.push(feeder.numberOf(input));
+    account.add(own, groups, new Set(this.#numbers));
+    this.#rows = feeder.redelivers ? rows : rows.map((row) => String(numbers.inText(row)[0] ?? row));
+    const rowsById = Map.groupBy(this.#rows, idOfValue);
+
+    // A dead letter or an audit record may have the ID elsewhere. If no output has it in its place, the user must say where it is.
+    const matched = new Set(comparison.inputCounts().flatMap(([copies]) => [...copies.keys()]));
+    const hasMatch = matched.size > 0 || cases.some(({ id }) => rowsById.has(id));
+    const named = account.withRole('output');
+    const byNumber = named.filter(({ name }) => !matched.has(name) && (hasMatch || this.isForFailures(name)));
+    const deadLetters = account.withRole('dead-letters');
+    const parked = account.parkedNumbers();
+    return cases.map(({ id, input, outputs, outputCount, copies: compared }, index) => {
+      const number = this.#numbers[index]!;
+      let copies = rowsById.has(id) ? new Map([[ROWS, rowsById.get(id)!.length], ...compared]) : compared;
+      for (const topic of named) {
+        // A further record of an input may have a key of its own.
+        const count = Math.max(1, topic.counts.get(number) ?? 0);
+        const isThere = byNumber.includes(topic) ? topic.counts.has(number) : compared.has(topic.name);
+        if (isThere && count > (compared.get(topic.name) ?? 0)) copies = new Map(copies).set(topic.name, count);
+      }
+      // A topic that was not named may only be a log of errors, so it never makes an input a repeated one.
+      const deadLetter = deadLetters.find(({ counts }) => counts.has(number));
+      if (deadLetter !== undefined && this.expectation.arrivalOf(copies).times === 0)
+        copies = new Map(copies).set(deadLetter.name, 1);
+      const { times, isOrdinary: fitsPattern } = this.expectation.arrivalOf(copies);
+      const isOrdinary = fitsPattern && deadLetter === undefined;
+      return { id, input, outputs, outputCount, number, copies, times, isOrdinary, isParked: parked.has(number) };
     });
+  }
+
+  /** Finds the repeated and the reordered ones among `inputs`. */
+  async findings(inputs: readonly Input[]): Promise<Findings> {
+    const comparison = new Comparison(this.#subject.cluster.session, this.#spec.delivery);
+    await comparison.readInputs(sourceOf([], this.#inputs));
+    await comparison.readIds(this.#rows);
+    for (const records of this.#records.values()) await comparison.compareTopic(sourceOf([], records));
+    this.hasComparedOrder = comparison.hasComparedOrder;
+    const byId = new Map(inputs.map((each) => [each.id, each]));
+    return comparison.findings((_, id) => byId.get(id) ?? { times: 1, isOrdinary: false });
   }
 
   counts(inputs: readonly Input[]): OutputCount[] {
     return [...new Set([...this.names, ...inputs.flatMap(({ copies }) => [...copies.keys()])])].map((name) => {
       const counts = inputs.flatMap(({ copies }) => copies.get(name) ?? []);
-      return { name, records: counts.length, duplicates: counts.reduce((sum, count) => sum + count - 1, 0) };
+      const usual = this.expectation.countsIn(name).at(-1) ?? 1;
+      return {
+        name,
+        records: counts.length,
+        duplicates: counts.reduce((sum, count) => sum + Math.max(0, count - usual), 0),
+      };
     });
-  }
-
-  /** One copy in each required output counts once, and an input that one of them lacks does not count. */
-  #arrivals(copies: Input['copies']): number {
-    if (this.#required.length === 0) return Math.max(0, ...copies.values());
-    const countIn = (names: readonly string[]): number => names.reduce((sum, name) => sum + (copies.get(name) ?? 0), 0);
-    const counts = this.#required.map(countIn);
-    const failures = countIn(this.names.filter((name) => !this.#ordinary.includes(name)));
-    return failures + (counts.includes(0) ? 0 : Math.max(...counts));
   }
 
   /** The input of a feed command has no key that its output could keep, so by default its number may be anywhere. */
-  async #read(topic: string): Promise<RecordData[]> {
-    const { cluster, feeder, numbers } = this.#subject;
-    const { keyFormat, delivery } = this.#spec;
-    const records = await cluster.read(topic, keyFormat);
-    if (feeder.redelivers || delivery.outputId !== undefined) return records;
-    return records.flatMap((record) => {
-      const found = numbers.inRecord(record);
-      return found.length === 0 ? record : found.map((number) => ({ ...record, key: Buffer.from(String(number)) }));
-    });
+  #asOutputs(record: RecordData): RecordData[] {
+    const { feeder, numbers } = this.#subject;
+    const output = this.#withTextKey(record);
+    const found = feeder.redelivers || this.#spec.delivery.outputId !== undefined ? [] : numbers.inRecord(output);
+    return found.length === 0 ? [output] : found.map((number) => ({ ...output, key: Buffer.from(String(number)) }));
+  }
+
+  /** A key that fits `keyFormat` becomes its text, so that it matches the same ID in a field or a row. */
+  #withTextKey(record: RecordData): RecordData {
+    const { keyFormat } = this.#spec;
+    const text = keyFormat && record.key && formatBinary(record.key, keyFormat);
+    return text ? { ...record, key: Buffer.from(text) } : record;
   }
 }
 
-function sourceOf(records: RecordData[]): Parameters<Comparison['readInputs']>[0] {
+/** Returns a source of the records, and appends them to `known`. */
+function sourceOf(known: RecordData[], records: readonly RecordData[]): Parameters<Comparison['readInputs']>[0] {
+  const unread = [...records];
+  for (const record of records) known.push(record);
   return {
     get isCaughtUp() {
-      return records.length === 0;
+      return unread.length === 0;
     },
-    poll: async () => records.splice(0),
+    poll: async () => unread.splice(0),
   };
 }

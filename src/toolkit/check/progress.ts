@@ -1,14 +1,13 @@
 /** How far the service has got with its input at one moment. */
 import { groupedBy } from '../../base/grouped-by.ts';
 import { partitionName } from '../client/admin/phrases.ts';
-import type { Comparison } from '../client/delivery/comparison.ts';
 import type { Case } from '../client/delivery/ledger.ts';
 import type { GroupDetails, GroupPartition } from '../public/groups.ts';
 import { isBelow, type Offsets, type Promises } from './feeder.ts';
 import type { Input } from './outputs.ts';
 import type { Delivery } from './spec.ts';
 
-export const hasArrived = ({ outputCount }: Case): boolean => outputCount > 0;
+export const hasArrived = ({ times }: Input): boolean => times > 0;
 
 function readersOf({ from }: Delivery, groups: readonly GroupDetails[]): GroupDetails[] {
   const readers = groups.filter(({ partitions }) => partitions.some(({ topic }) => from.includes(topic)));
@@ -29,7 +28,6 @@ export function committedOffsets(delivery: Delivery, groups: readonly GroupDetai
 }
 
 export class Progress {
-  readonly comparison: Comparison;
   /** The groups that read an input topic. */
   readonly groups: readonly GroupDetails[];
   readonly committed: Offsets;
@@ -43,14 +41,9 @@ export class Progress {
   constructor(
     delivery: Delivery,
     groups: readonly GroupDetails[],
-    {
-      comparison,
-      cases = [],
-      promiseOf = () => null,
-    }: { comparison: Comparison; cases?: Input[]; promiseOf?: Promises },
+    { cases = [], promiseOf = () => null }: { cases?: Input[]; promiseOf?: Promises } = {},
   ) {
     const named = [...delivery.from, ...delivery.to];
-    this.comparison = comparison;
     this.groups = readersOf(delivery, groups);
     this.committed = committedOffsets(delivery, groups);
     this.detours = groups.flatMap(({ partitions }) => partitions).filter(({ topic }) => !named.includes(topic));
@@ -72,9 +65,13 @@ export class Progress {
     return Math.max(0, ...this.byPartition.map((cases) => cases.length - 1 - cases.findLastIndex(hasArrived)));
   }
 
-  /** Whether an input is promised although it has not arrived. */
+  /** The inputs that are promised, although they have not arrived and wait in no step. */
+  get overtaken(): Input[] {
+    return this.cases.filter((each) => !hasArrived(each) && !each.isParked && this.isPromised(each));
+  }
+
   get isOvertaken(): boolean {
-    return this.cases.some((each) => this.isPromised(each) && !hasArrived(each));
+    return this.overtaken.length > 0;
   }
 
   /** Whether an input is missing although a later one of its partition has arrived. */
@@ -98,7 +95,7 @@ export class Progress {
   /** Grows while the service works towards these offsets, even if it only repeats work. */
   workBelow(offsets: Offsets): number {
     // Repeats count only up to a limit, so that a service that repeats one record forever still times out.
-    const work = (each: Case): number => Math.min(each.outputCount, 3) + Number(this.isPromised(each));
+    const work = (each: Input): number => Math.min(each.times, 3) + Number(this.isPromised(each));
     return this.cases.reduce((sum, each) => sum + (isBelow(each.input, offsets) ? work(each) : 0), 0);
   }
 }

@@ -4,6 +4,7 @@ import { counted } from '../../base/phrases.ts';
 import { isProblem, mostSevere } from '../control-api/events/severity.ts';
 import { isOwnRemoval } from './cluster.ts';
 import { misdirected, unreachable } from './dependency.ts';
+import { acknowledgementRisks } from './gaps.ts';
 import { uncomparedNotes } from './pass.ts';
 import { findingLinesOf } from './stuck-service.ts';
 import type { Trial } from './trial.ts';
@@ -42,11 +43,8 @@ export async function resultOf(
       `The service exited ${counted(service.exitCount, 'time')} and was restarted, so it needs a supervisor in production.`,
     );
   }
-  if (finding.verdict === 'PASS') {
-    notes.push(...(await uncomparedNotes(trial)));
-    const risk = (await trial.cluster.backend('advice', {})).find(({ kind }) => kind === 'acks-below-all');
-    if (risk !== undefined) notes.push(`No broker was crashed. ${risk.evidence} ${risk.risk} ${risk.remedy}`);
-  }
+  if (finding.verdict === 'PASS')
+    notes.push(...uncomparedNotes(trial), ...(await acknowledgementRisks(trial)).notes.slice(0, 1));
   await service.kill().catch(() => notes.push('A process of the service could not be ended.'));
   const final = trial.spec.failsOnWarning ? withWarnings(finding, warnings) : finding;
   return {

@@ -6,6 +6,10 @@ export type Delivery = Omit<DeliveryCheck, 'from' | 'to'> & Record<'from' | 'to'
 
 export interface CheckSpec {
   readonly delivery: Delivery;
+  /** These are among the outputs, and are final even if the service reads them back. */
+  readonly deadLetterTopics?: readonly string[] | undefined;
+  /** The check says nothing of the inputs in these. */
+  readonly excludedTopics?: readonly string[] | undefined;
   readonly instances: number;
   /** How long the service may make no progress. */
   readonly timeoutMs: number;

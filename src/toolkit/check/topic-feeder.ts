@@ -44,6 +44,7 @@ export class TopicFeeder implements Feeder {
   readonly redelivers = true;
   readonly problem = null;
   onlyTopic: string | null = null;
+  isSingle = false;
   readonly #cluster: CheckedCluster;
   readonly #spec: CheckSpec;
   readonly #numbers: InputNumbers;
@@ -117,7 +118,8 @@ export class TopicFeeder implements Feeder {
 
   /** The odd record is in the middle of the batch for each topic's first partition. */
   async feed(count: number, oddValue?: string | null): Promise<void> {
-    const targets = this.#targets.filter(({ topic }) => topic === (this.onlyTopic ?? topic));
+    const chosen = this.#targets.filter(({ topic }) => topic === (this.onlyTopic ?? topic));
+    const targets = this.isSingle ? [{ ...chosen[this.#rounds % chosen.length]!, partitions: [0] }] : chosen;
     const batches = targets.map(({ topic }) => ({
       topic,
       records: [] as EncodedRecord[],
@@ -148,10 +150,8 @@ export class TopicFeeder implements Feeder {
   }
 
   /** Omits what others wrote, such as a record that the service has put back for another attempt. */
-  async inputs(): Promise<RecordData[]> {
-    const { delivery, keyFormat } = this.#spec;
-    const topics = await Promise.all(delivery.from.map((topic) => this.#cluster.read(topic, keyFormat)));
-    return topics.flat().filter((record) => this.#written.has(placeName(record)));
+  newInputs(records: readonly RecordData[]): RecordData[] {
+    return records.filter((record) => this.#written.has(placeName(record)));
   }
 
   numberOf(input: Place): number {

@@ -38,6 +38,8 @@ export class Traffic {
   hasInserted = false;
   /** Whether a request has named an outbox. */
   hasOutbox = false;
+  /** The inputs whose latest request a fault has hit. */
+  readonly failedNumbers = new Set<number>();
   readonly #numbers: InputNumbers;
   /** How many requests with each number have reached the server. */
   readonly #deliveries = new Map<number, number>();
@@ -118,7 +120,8 @@ export class Traffic {
       for (const number of added) current.add(number);
       increment(this.#mentions, added);
       const text = bytes.toString('latin1');
-      this.#hasTransactions ||= /commit(?![a-z])/i.test(text);
+      const isCommit = /commit(?![a-z])/i.test(text);
+      this.#hasTransactions ||= isCommit;
       this.hasInserted ||= /insert\s+into/i.test(text);
       this.hasOutbox ||= /outbox/i.test(text);
       if (current.size === 0 && previous.size > 0) this.#followUps++;
@@ -131,9 +134,13 @@ export class Traffic {
           any: skip === 0 || this.#requests > skip,
           'after-login': connection.requests > skip,
         }[kind];
-        if (isHit) this.hits++;
-        if (isHit) return action;
+        if (isHit) {
+          this.hits++;
+          for (const number of isCommit && current.size === 0 ? previous : current) this.failedNumbers.add(number);
+          return action;
+        }
       }
+      for (const number of added) this.failedNumbers.delete(number);
       increment(this.#deliveries, added);
       return 'pass';
     };

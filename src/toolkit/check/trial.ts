@@ -12,16 +12,17 @@ import type { ChaosReport } from '../public/chaos.ts';
 import type { ConnectedClient } from '../public/clients.ts';
 import type { Finding } from '../public/explain.ts';
 import type { GroupDetails } from '../public/groups.ts';
-import type { CheckedCluster } from './cluster.ts';
+import { Account } from './account.ts';
+import { type CheckedCluster, ignoreMissing } from './cluster.ts';
 import type { Dependency } from './dependency.ts';
 import { Evictions } from './evictions.ts';
 import type { Feeder, Offsets } from './feeder.ts';
 import type { InputNumbers } from './input-numbers.ts';
 import type { Observation, WaitOptions } from './judge.ts';
-import { ignoreMissing, Observer } from './observer.ts';
+import { Observer } from './observer.ts';
 import { Outputs } from './outputs.ts';
 import { Pace } from './pace.ts';
-import { committedOffsets, type Progress } from './progress.ts';
+import { committedOffsets, hasArrived, type Progress } from './progress.ts';
 import type { Rows } from './rows.ts';
 import type { CheckSpec } from './spec.ts';
 import type { Service, Subject } from './subject.ts';
@@ -32,7 +33,13 @@ const SWEEPS = 4;
 const EXITS_MAX = 5;
 const STALL_MS = 10_000;
 const EXPLAIN_INTERVAL_MS = 2000;
-const TIME_LIMIT = { baseMs: 300_000, timeouts: 10, commitIntervals: 20, furtherTopicMs: 180_000 };
+const TIME_LIMIT = {
+  baseMs: 300_000,
+  timeouts: 10,
+  commitIntervals: 20,
+  furtherTopicMs: 180_000,
+  aimedRoundMs: 120_000,
+};
 
 export class Trial implements Subject {
   readonly spec: CheckSpec;
@@ -43,8 +50,11 @@ export class Trial implements Subject {
   readonly dependencies: readonly Dependency[];
   readonly rows: Rows | null;
   readonly savedRows: Rows | null;
+  readonly account: Account;
   readonly outputs: Outputs;
   readonly startMs: number;
+  /** The rounds for single writes, whose number is not known in advance. Each extends the time limit. */
+  aimedRoundCount = 0;
   readonly #observer: Observer;
   readonly #evictions = new Evictions();
   #step = 'starting the service';
@@ -70,7 +80,8 @@ export class Trial implements Subject {
     this.dependencies = subject.dependencies;
     this.rows = subject.rows;
     this.savedRows = subject.savedRows;
-    this.outputs = new Outputs(spec, subject);
+    this.account = new Account(spec, subject);
+    this.outputs = new Outputs(spec, subject, this.account);
     this.#observer = new Observer(spec, subject, this.outputs);
     this.startMs = this.nowMs;
   }
@@ -97,6 +108,10 @@ export class Trial implements Subject {
   /** The service's clients when it was last connected. */
   get clients(): readonly ConnectedClient[] {
     return this.#observer.clients;
+  }
+
+  get lateNumbers(): ReadonlySet<number> {
+    return this.#observer.lateNumbers;
   }
 
   get pace(): Pick<Pace, 'longestGapMs' | 'usualGapMs' | 'isOneByOne'> {
@@ -145,7 +160,8 @@ export class Trial implements Subject {
   /** From now on, every wait writes input. */
   async startInput(): Promise<void> {
     await this.feeder.prepare();
-    await Promise.all([this.rows?.beforeInput(), this.savedRows?.beforeInput()]);
+    // The records that exist now, such as seeds, are not the service's work on an input.
+    await Promise.all([this.account.readNew(), this.rows?.beforeInput(), this.savedRows?.beforeInput()]);
     this.#startOffsets = new Map(this.feeder.endOffsets);
     this.#pace = new Pace(this.nowMs);
   }
@@ -178,6 +194,20 @@ export class Trial implements Subject {
     });
   }
 
+  /**
+   * Writes each input only when the earlier ones have arrived, so that a fault can be aimed at one write of one input.
+   * Returns null for a service that keeps inputs back until more follow.
+   */
+  async oneByOne<Result>(action: () => Promise<Result>): Promise<Result | null> {
+    this.feeder.isSingle = true;
+    try {
+      const isIdle = await this.until(({ cases }) => cases.every(hasArrived));
+      return isIdle ? await action() : null;
+    } finally {
+      this.feeder.isSingle = false;
+    }
+  }
+
   /** Returns false if the service has stopped working on the input that it had when the wait began. */
   async until(
     isDone: (progress: Progress) => boolean | Promise<boolean>,
@@ -206,7 +236,7 @@ export class Trial implements Subject {
         if (!(await this.#awaitsTransactionTimeout())) return false;
         last.timeMs = timeMs;
       }
-      const count = this.#startOffsets === null ? 0 : this.#pace.take(this.progress, timeMs, isStale && this.#hasFault);
+      const count = this.#inputCount(timeMs, isStale && this.#hasFault);
       if (count > 0) await feeder.feed(count);
     }
   }
@@ -258,10 +288,18 @@ export class Trial implements Subject {
     if (this.#sweeps.left-- > 0) await this.cluster.removeDeadMembers();
   }
 
+  #inputCount(nowMs: number, isHidden: boolean): number {
+    if (this.#startOffsets === null) return 0;
+    if (this.feeder.isSingle) return Number(!isHidden && this.progress.cases.every(hasArrived));
+    return this.#pace.take(this.progress, nowMs, isHidden);
+  }
+
   get #limitMs(): number {
-    const { baseMs, timeouts, commitIntervals, furtherTopicMs } = TIME_LIMIT;
-    const topicsMs = furtherTopicMs * [...this.spec.delivery.from.slice(1), ...this.outputs.mainTopics.slice(1)].length;
-    return baseMs + timeouts * this.spec.timeoutMs + commitIntervals * this.#usualIntervalMs + topicsMs;
+    const { baseMs, timeouts, commitIntervals, furtherTopicMs, aimedRoundMs } = TIME_LIMIT;
+    const written = this.account.withRole('output', 'dead-letters', 'step');
+    const topicsMs = furtherTopicMs * [...this.spec.delivery.from.slice(1), ...written.slice(1)].length;
+    const aimedMs = aimedRoundMs * this.aimedRoundCount;
+    return baseMs + timeouts * this.spec.timeoutMs + commitIntervals * this.#usualIntervalMs + topicsMs + aimedMs;
   }
 
   #assertInTime(): void {

@@ -4,15 +4,15 @@
  *     start the fault → its first hit → its duration, across restarts → kill, if that can show a loss → end the fault
  */
 import { quoted } from '../../base/phrases.ts';
-import { listed } from '../client/admin/phrases.ts';
 import type { FaultRule } from '../public/faults.ts';
+import type { WrittenTopic } from './account.ts';
 import type { Dependency } from './dependency.ts';
-import type { Outcome, Round } from './experiment.ts';
+import type { Outcome } from './experiment.ts';
 import type { Progress } from './progress.ts';
 import type { RequestFault, Target } from './traffic.ts';
 import type { Trial } from './trial.ts';
 
-interface WriteFault {
+export interface WriteFault {
   hits(): Promise<number>;
   end(): Promise<void>;
 }
@@ -23,7 +23,7 @@ interface TopicFault extends WriteFault {
   release(): Promise<void>;
 }
 
-interface Course {
+export interface Course {
   /** The start of a sentence, to which the duration is added. */
   readonly effect: string;
   readonly durationMs: number;
@@ -35,7 +35,7 @@ interface Course {
    * A kill before the promise would repair the loss of a service that drops a record and commits with its next success.
    * Only a hold, which the service cannot notice, therefore always ends with one.
    */
-  readonly kill: 'always' | 'if-overtaken' | 'when-overtaken';
+  readonly kill: 'always' | 'if-overtaken';
   readonly isOptional?: boolean;
 }
 
@@ -49,6 +49,9 @@ const BATCH = 4;
 /** The Java client and librdkafka do not retry this error. */
 export const REJECTION = 'UNKNOWN_SERVER_ERROR';
 
+/** With `disconnect`, the held writes are never applied. */
+export const HOLD = { hold: true, disconnect: true } as const;
+
 export const holdMs = ({ usualIntervalMs }: Trial): number => usualIntervalMs + MARGIN_MS;
 
 export async function sustain(trial: Trial, fault: WriteFault, course: Course): Promise<Outcome> {
@@ -61,7 +64,7 @@ export async function sustain(trial: Trial, fault: WriteFault, course: Course): 
     // A service may exit when its connections are dropped, so that only its next process sends a request.
     const restartMs = course.coversRestart ? trial.startupMs : 0;
     const waitOptions = course.isOptional ? { timeoutMs: trial.stallMs + restartMs } : { extraMs: course.durationMs };
-    if (!(await trial.until(hasHit, waitOptions))) {
+    if (!(await trial.until(hasHit, { ...waitOptions, expectsExits: true }))) {
       // A write may have been held since the last poll.
       if ((await fault.hits()) === 0) return { isMet: false, description: 'The service wrote nothing.' };
     }
@@ -83,7 +86,7 @@ export async function sustain(trial: Trial, fault: WriteFault, course: Course): 
       isRetrying = isWaiting && nowMs - last.hitMs < RETRIES.pauseMs && nowMs - last.arrivedMs > RETRIES.pauseMs;
       const limitMs = isRetrying && hits < RETRIES.hits ? RETRIES.durationMs : course.durationMs;
       if (course.coversRestart && !isOvertaken && isInFirstRestart()) return false;
-      return nowMs > limitMs || (isOvertaken && course.kill === 'when-overtaken');
+      return nowMs > limitMs;
     };
     await trial.until(isOver, { timeoutMs: Infinity, expectsExits: true });
 
@@ -114,46 +117,49 @@ export async function onTopics({ cluster }: Trial, topics: readonly string[], ef
   };
 }
 
+/** The named topics, and the steps that every fault on the output also hits. */
+export const allTopics = ({ spec, outputs }: Trial): string[] => [
+  ...new Set([...spec.delivery.to, ...outputs.mainTopics]),
+];
+
 /** Names the writes to one topic, or to all. */
 export const everyWrite = (topic?: string): string => `Every write${topic === undefined ? '' : ` to ${quoted(topic)}`}`;
 
-/** Holds the writes to one output topic or to all, and kills the service. With `disconnect`, they are never applied. */
+/** Holds the writes to one output topic or to all, and kills the service. */
 export async function holdOutput(trial: Trial, topic?: string): Promise<Outcome> {
-  const fault = await onTopics(trial, topic === undefined ? trial.spec.delivery.to : [topic], {
-    hold: true,
-    disconnect: true,
-  });
+  const fault = await onTopics(trial, topic === undefined ? allTopics(trial) : [topic], HOLD);
   const effect = `The service was killed after its output${topic === undefined ? '' : ` to ${quoted(topic)}`} had been held`;
   return sustain(trial, fault, { effect, durationMs: holdMs(trial), kill: 'always' });
 }
 
-/** Yields the rounds. If one has caused dead letters, it then yields that one again, and rejects those too. */
-export function* withRejectedDeadLetters(trial: Trial, rounds: readonly Round[]): Generator<Round> {
-  let again: Round | undefined;
-  for (const round of rounds) {
-    const lastBefore = trial.numbers.last;
-    yield round;
-    const topics = trial.outputs.deadLetterTopics(trial.progress.cases.filter(({ number }) => number > lastBefore));
-    if (topics.length > 0) again ??= rejectingDeadLetters(trial, round, topics);
-  }
-  if (again !== undefined) yield again;
+/** Somewhere that the service writes. A failure there may send records to a retry topic, or make dead letters. */
+export interface Destination {
+  readonly name: string;
+  readonly topic?: string;
+  /** The failure is meant for a record that the service reads from this step. It may stop at any other. */
+  readonly step?: WrittenTopic | undefined;
+  fail(): Promise<WriteFault>;
+  /** The held writes are never applied. */
+  hold(): Promise<WriteFault>;
 }
 
-function rejectingDeadLetters(trial: Trial, round: Round, topics: readonly string[]): Round {
+export function topicDestination(
+  trial: Trial,
+  topic: string,
+  error: FaultRule['error'] & string = REJECTION,
+): Destination {
   return {
-    ...round,
-    async run(chaosId) {
-      const fault = await onTopics(trial, topics, { error: REJECTION });
-      const outcome = await round.run(chaosId).finally(fault.end);
-      const description = `The dead letters for ${listed(topics, quoted)} were then rejected too.`;
-      return outcome.isMet ? { ...outcome, description } : outcome;
-    },
-    diagnose: () => ({
-      observed: 'it goes on after the write of a dead letter has failed',
-      remedy:
-        'Wait until Kafka has acknowledged the dead letter. If that write fails, retry it or exit without committing.',
-    }),
+    name: quoted(topic),
+    topic,
+    fail: () => onTopics(trial, [topic], { error }),
+    hold: () => onTopics(trial, [topic], HOLD),
   };
+}
+
+export function dependencyDestination(dependency: Dependency, target: Target): Destination {
+  const inject = async (action: RequestFault['action']) =>
+    onDependency(dependency, { ...target, action, lastSpared: 0 });
+  return { name: dependency.name, fail: () => inject('reset'), hold: () => inject('hold') };
 }
 
 export function onDependency({ traffic, proxy }: Dependency, fault: RequestFault): WriteFault {

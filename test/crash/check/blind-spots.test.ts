@@ -40,6 +40,11 @@ describe.skipIf(process.platform !== 'linux').concurrent('ottla check', { timeou
     expect(result.experiments).toContainEqual(expect.objectContaining({ name: 'tombstone', state: 'met' }));
   });
 
+  test('passes two records in a transaction whose commit names no member', async () => {
+    const [result, text] = await check('transacts', ['paid', '--guarantee', 'exactly-once']);
+    expect(result, text).toMatchObject({ exitCode: 0, summary: expect.stringContaining('needed 2 records') });
+  });
+
   test('fails a service that parses a tombstone', async () => {
     const [result, text] = await check('plain', ['paid', '--tombstone', '--timeout', '30']);
     expect(result, text).toMatchObject({ exitCode: 7, cause: 'tombstone' });

@@ -59,7 +59,7 @@ describe.skipIf(process.platform !== 'linux').concurrent('ottla check', { timeou
       'orders paid --schema orders-value=total.avsc --seed orders=seed.jsonl --filter value.total==12',
       /^PASS/,
     ],
-    ['detour', 'orders paid --topic retry:1 --no-registry', /^PASS/],
+    ['detour', 'orders paid --topic retry:1 --no-registry --exclude-topic retry', /^PASS/],
     ['file', 'orders --ids-command cat+ids --no-strict', /commit-overtakes-output \(not tried\)/],
   ] as const)('passes: %s, %s', async ([habit, flags, text], context) => {
     const { check, running } = project(context);

@@ -62,7 +62,12 @@ const CASES = {
       `orders orders.dlq ${STORE} --poison bad`,
       /wrote \d+ duplicate.*second on.*COMMIT.*poison \(met.*orders.dlq: 0 records/s,
     ],
-    ['dead-letters', 'orders paid', /^PASS.*went to "orders.dlq", which was not named.*were then rejected too/s],
+    [
+      'dead-letters',
+      'orders paid',
+      /^PASS.*went to "orders.dlq", which was not named.*its writes to "orders.dlq" were rejected/s,
+    ],
+    ['defers', 'orders paid', /^PASS.*reads "orders.retry" back.*For a record from "orders.retry"/s],
     ['dead-letters encrypts', `orders orders.dlq ${STORE}`, /No ID was visible/],
     ['stops reads-output', 'orders paid --strict', /write-rejected \(met/],
     ['breaks', 'orders paid --no-strict', /^PASS.*write-rejected decided nothing/],
@@ -72,6 +77,8 @@ const CASES = {
   ],
   7: [
     ['continues audits', 'orders paid audit', /^FAIL: .*It is in "audit", but it is missing from "paid"/s],
+    ['defers hurries', 'orders paid', /^FAIL: it commits offsets before its output is acknowledged/],
+    ['ships hurries', 'orders paid', /^FAIL: it commits offsets before its output is acknowledged/],
     ['drops-refunds', 'orders,refunds paid', /^FAIL: .*\(refunds-\d offset \d+\) was lost/s],
     ['continues audits', 'orders paid', /^FAIL: it loses records when a write finally fails/],
     ['serves swallows', FEED, /^FAIL: it reports success, but loses the record when a write finally fails.*flush\(\)/s],
@@ -108,6 +115,7 @@ const CASES = {
   ],
   2: [
     ['', 'paid --feed-command true', /must contain \{id\}/],
+    ['', 'a b --exclude-topic b', /cannot be both named and excluded/],
     ['', 'a b --dependency store://shop:s3cret@localhost', /NAME=ADDRESS/],
     ['', `a ${STORE} --dependency STORE=PORT`, /twice/],
   ],

@@ -38,12 +38,15 @@ async function save(id, commit) {
   if (!has('hasty')) await saved.catch((error) => has('swallows') || exit(error));
 }
 
-async function handle({ key, value }, commit) {
+async function handle({ key, value }, commit, topic) {
+  const sendLast = (name) => (has('hurries') ? void send(name, key, value).catch(exit) : send(name, key, value));
+  if (has('defers') && topic === 'orders' && key % 4 < 2) return sendLast('orders.retry');
   if (has('audits')) await send('audit', key, value);
   if (has('refuses')) return send('orders.dlq', key, value);
   if (has('int64')) return appendFileSync('ids', `${key.readBigInt64BE()}\n`);
   if (process.env.STORE) await save(key, commit);
   if (!process.env.STORE || has('publishes')) await send('paid', key, value);
+  if (has('ships')) await sendLast('paid');
 }
 
 async function eachBatch({ batch: { topic, partition, messages } }) {
@@ -55,7 +58,7 @@ async function eachBatch({ batch: { topic, partition, messages } }) {
       continue;
     }
     try {
-      await handle(message, commit);
+      await handle(message, commit, topic);
     } catch (error) {
       if (has('continues') || (has('drops-refunds') && topic === 'refunds')) continue;
       if (has('parks')) {
@@ -116,6 +119,7 @@ async function serve() {
     await retries.subscribe({ topic: 'retry' });
     await retries.run({ eachMessage: ({ message }) => send('paid', message.key, message.value) });
   }
-  await consumer.subscribe({ topics: has('drops-refunds') ? ['orders', 'refunds'] : ['orders'], fromBeginning: true });
+  const topics = ['orders', has('drops-refunds') && 'refunds', has('defers') && 'orders.retry'].filter(Boolean);
+  await consumer.subscribe({ topics, fromBeginning: true });
   await consumer.run({ eachBatch, autoCommit: false });
 })();

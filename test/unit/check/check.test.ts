@@ -64,9 +64,12 @@ describe('a whole outage', () => {
     expect(lineOf(safe, 'dependency-reset')).toMatch(/STORE was down for [\d.]+ s\.$/);
   });
 
-  test('waits for a parked record, and does not fail for its order', async () => {
-    const options = { ...STORE, key: 'same', delivery: { id: { header: 'id' }, ordered: true } };
-    const result = await check({ writes: ['row'], onLookupError: 'parks', parkedMs: 70_000 }, options);
+  test('waits for a parked record, and fails for its order only if that was asked for', async () => {
+    const habits = { writes: ['row', 'topic'], onLookupError: 'parks', parkedMs: 70_000 };
+    const options = { ...STORE, key: 'same', hidesRows: true, delivery: { id: { header: 'id' } } };
+    const ordered = await check(habits, { ...options, delivery: { ...options.delivery, ordered: true } });
+    expect(ordered).toMatchObject({ verdict: 'FAIL', summary: expect.stringContaining('reorders') });
+    const result = await check(habits, options);
     expect(result).toMatchObject(CLEAN_PASS);
     expect(lineOf(result, 'dependency-reset')).toMatch(/It lost nothing, but reordered \d+ records\.$/);
   });

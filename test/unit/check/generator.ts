@@ -111,6 +111,7 @@ export function generate(seed: number) {
     deadLetterTopics: [],
     hasDependency: given === 'both' || given === 'proxy',
     hidesRows: given === 'proxy',
+    timeoutMs: 60_000,
     isFull: false,
   };
   return {
@@ -123,14 +124,18 @@ export function generate(seed: number) {
     habits: { ...habits, ...bug },
     bug,
     user,
-    latencyMs: pick(300, 600, 1500),
+    latencyMs: pick(pick(300, 600, 600), 1000, 1500, 1500, 2500),
   };
 }
 
 /** Returns the arguments of `check`. */
 export function argumentsOf({ seed, promise, topicsOf, habits, latencyMs }, { to, isFull, ...flags }) {
   const order = promise === 'order' && { id: { header: 'id' }, ordered: true };
-  const delivery = { to, ...order, ...(promise === 'once' && { guarantee: 'exactly-once' }) };
+  const delivery = {
+    to: [...to, ...flags.deadLetterTopics],
+    ...order,
+    ...(promise === 'once' && { guarantee: 'exactly-once' }),
+  };
   const options = { ...flags, seed, latencyMs, delivery, ...(order && { key: 'same' }) };
   return [{ ...habits, topicsOf: (id) => topicsOf(id, isFull) }, options] as const;
 }
@@ -140,11 +145,14 @@ export function afterAdvice(user, summary: string, { habits }) {
   const named = (pattern) => Array.from(summary.matchAll(pattern), ([, topic]) => topic);
   const added = named(/"([^"]+)", which was not named\. (?:If that is intended, n|N)ame it/g);
   const readBack = named(/reads "([^"]+)" itself/g);
+  const offered = named(/"([^"]+)"(?:, which was not named\. )?[^".]+ it with --dead-letter-topic/g);
+  const final = [...offered, ...readBack].filter((topic) => topic === habits.deadLetterTopic);
   return {
-    to: [...new Set([...user.to, ...added])].filter((topic) => !readBack.includes(topic)),
-    deadLetterTopics: [...user.deadLetterTopics, ...readBack.filter((topic) => topic === habits.deadLetterTopic)],
+    to: [...new Set([...user.to, ...added])].filter((topic) => ![...readBack, ...final].includes(topic)),
+    deadLetterTopics: [...user.deadLetterTopics, ...final],
     hasDependency: user.hasDependency || summary.includes('add --dependency'),
     hidesRows: user.hidesRows && !/add --(ids|saved)-command/.test(summary),
+    timeoutMs: user.timeoutMs * (summary.includes('A larger --timeout raises it') ? 3 : 1),
     isFull: user.isFull || /inputs that all (reach|have)/.test(summary),
   };
 }

@@ -14,7 +14,7 @@ function story(rules, world: (seconds: number) => { hasArrived?: boolean; retryL
     const { hasArrived = false, retryLag } = world(seconds);
     const cases = Array.from({ length: seconds + 1 }, (_, offset) => ({
       input: { topic: 'orders', partition: 0, offset },
-      outputCount: Number(offset > 0 || hasArrived),
+      times: Number(offset > 0 || hasArrived),
       copies: new Map([['paid', 1]]),
     }));
     const retry = { topic: 'retry', partition: 0, endOffset: 1, committedOffset: 1 - retryLag, lag: retryLag };

@@ -110,7 +110,7 @@ function topicFeeder(cluster: ModelCluster, numbers: InputNumbers, key: string |
         for (const partition of this.isSingle ? [0] : PARTITIONS) append(partition);
       }
     },
-    inputs: async () => (await cluster.read('orders')).filter(({ value, isRetried }) => value !== null && !isRetried),
+    newInputs: (records) => records.filter(({ topic, value, isRetried }) => topic === 'orders' && value && !isRetried),
     numberOf: ({ partition, offset }) => Number(cluster.log('orders', partition)[offset].value),
     promises:
       ({ committed }) =>
@@ -120,7 +120,7 @@ function topicFeeder(cluster: ModelCluster, numbers: InputNumbers, key: string |
 }
 
 function requestFeeder(service: ModelService, numbers: InputNumbers): Feeder {
-  const [endOffsets, offered, accepted] = [new Map(), [], new Set()];
+  const [endOffsets, offered, unread, accepted] = [new Map(), [], [], new Set()];
   return {
     endOffsets,
     sampleCount: 1,
@@ -130,12 +130,12 @@ function requestFeeder(service: ModelService, numbers: InputNumbers): Feeder {
     async feed() {
       const number = numbers.take();
       const key = Buffer.from(String(number));
-      offered.push({ topic: 'requests', partition: 0, offset: offered.length, key, value: null, rawHeaders: [] });
-      endOffsets.set('requests-0', offered.length);
+      unread.push({ topic: 'requests', partition: 0, offset: offered.length, key, value: null, rawHeaders: [] });
+      endOffsets.set('requests-0', offered.push(number));
       void service.request(String(number)).then((isAccepted) => isAccepted && accepted.add(number));
     },
-    inputs: async () => offered,
-    numberOf: ({ offset }) => Number(offered[offset].key),
+    newInputs: () => unread.splice(0),
+    numberOf: ({ offset }) => offered[offset],
     promises({ saved }) {
       const known = new Set(accepted);
       return (input) =>

@@ -33,7 +33,7 @@ export class ModelProcess extends Life {
 
 export class ModelCluster implements CheckedCluster {
   readonly time = new VirtualTime();
-  readonly brokerCount = 1;
+  brokerCount = 1;
   /** What `advice` reports. */
   readonly advice = [];
   readonly session;
@@ -198,7 +198,7 @@ export class ModelCluster implements CheckedCluster {
 
   readonly group = () => this.backend('describeGroup', {});
 
-  async read(topic: string, { offsets = undefined } = {}) {
+  async read(topic: string, offsets?: Map<number, number>) {
     return PARTITIONS.flatMap((partition) => this.log(topic, partition).slice(offsets?.get(partition)));
   }
 

@@ -58,6 +58,8 @@ export const HABITS = {
   isStatic: false,
   reverses: false,
   rekeys: false,
+  /** The key of an input's second record in a topic. */
+  secondKey: '',
   /** With one of these, it takes requests and does not read a topic. */
   endpoint: null as 'direct' | 'outbox' | 'outbox-marks-first' | null,
   table: 'payments',
@@ -256,9 +258,10 @@ export class ModelService implements Service {
   }
 
   #emit(process: ModelProcess, topic: string, input, isSecond = false): Promise<boolean> {
-    const { retryTopic, isTransactional } = this.#habits;
+    const { retryTopic, isTransactional, secondKey } = this.#habits;
     const value = isSecond ? Buffer.from(`${input.value} again`) : input.value;
-    const record = { ...input, value, isRetried: topic === retryTopic, isOnce: isTransactional };
+    const key = isSecond && secondKey ? Buffer.from(secondKey) : input.key;
+    const record = { ...input, key, value, isRetried: topic === retryTopic, isOnce: isTransactional };
     return this.#withBug(process, isSecond ? `${topic}#2` : topic, input, () => this.#send(process, topic, record));
   }
 

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { isDeadLetterName } from '../../../src/toolkit/check/outputs.ts';
 import { Rows } from '../../../src/toolkit/check/rows.ts';
+import { isDeadLetterName } from '../../../src/toolkit/client/delivery/expectation.ts';
 
 test('recognizes the usual names of dead-letter topics', () => {
   const names = ['orders.DLT', 'orders_dlq', 'ordersDeadLetter', 'dead-letters', 'orders-errors'];

@@ -8,9 +8,10 @@ import type { Dependency } from '../dependency.ts';
 import { type Experiment, type Round, roundsByInput, STORES_FAILURES } from '../experiment.ts';
 import type { Target } from '../traffic.ts';
 import type { Trial } from '../trial.ts';
-import { injectIntoBatch, onDependency, REJECTION_MS, sustain, withRejectedDeadLetters } from '../write-faults.ts';
+import { dependencyDestination, injectIntoBatch, onDependency, REJECTION_MS, sustain } from '../write-faults.ts';
 
 const VARIATION_MS = 3000;
+const EVERY_REQUEST: Target = { kind: 'any', skip: 0 };
 
 export const dependencyReset: Experiment = {
   name: 'dependency-reset',
@@ -22,7 +23,7 @@ export const dependencyReset: Experiment = {
       const byTarget = each.traffic.targets.map((target, index) => aimed(trial, each, target, index > 0));
       return [...byTarget, ...roundsByInput(trial, byTarget[0]!)];
     });
-    return { rounds: withRejectedDeadLetters(trial, rounds), lastRounds: used.map((each) => outage(trial, each)) };
+    return { rounds, lastRounds: used.map((each) => outage(trial, each)) };
   },
   mayStopService: true,
 };
@@ -34,6 +35,7 @@ function aimed(trial: Trial, dependency: Dependency, target: Target, isOptional:
   const course = { durationMs, kill: 'if-overtaken', isOptional } as const;
   return {
     isOptional,
+    destination: dependencyDestination(dependency, target),
     run: () => injectIntoBatch(trial, dependency, { ...target, action: 'reset' }, course),
     diagnose: ({ remedyFor }) => ({
       observed: `it goes on after a ${request} to ${dependency.name} has failed`,
@@ -46,8 +48,9 @@ function outage(trial: Trial, dependency: Dependency): Round {
   let hasRun = false;
   return {
     parkedMs: trial.spec.timeoutMs,
+    destination: dependencyDestination(dependency, EVERY_REQUEST),
     async run() {
-      const fault = onDependency(dependency, { kind: 'any', skip: 0, action: 'reset', lastSpared: 0 });
+      const fault = onDependency(dependency, { ...EVERY_REQUEST, action: 'reset', lastSpared: 0 });
       // A service may handle the error of an open connection, but not that of a new one.
       dependency.proxy.dropConnections();
       // A process that never reconnects has sent nothing in the first attempt, but a new one must connect.

@@ -2,10 +2,11 @@
 
 import { quoted } from '../../../base/phrases.ts';
 import { listed, partitionName } from '../../client/admin/phrases.ts';
+import { Expectation, saysDeadLetters } from '../../client/delivery/expectation.ts';
 import { bypassed } from '../dependency.ts';
-import { type Experiment, type Outcome, oneRound } from '../experiment.ts';
+import type { Experiment, Outcome } from '../experiment.ts';
 import { explainMissingOutput, neverConnected, SLOW_HINT, watchIds } from '../missing-output.ts';
-import { isForFailures, ROWS } from '../outputs.ts';
+import { type Input, ROWS } from '../outputs.ts';
 import { hasArrived, type Progress } from '../progress.ts';
 import { type Trial, validInputHint } from '../trial.ts';
 import { Inconclusive } from '../verdict.ts';
@@ -13,11 +14,22 @@ import { Inconclusive } from '../verdict.ts';
 /** A consumer that assigns its own partitions has no group until it has had input. */
 const JOIN_MS = 10_000;
 const MEASURED_INPUTS_MIN = 8;
+/** A service whose inputs do not all go the same way gets more of them, for a limited time. */
+const SAMPLE = { min: 12, max: 48, extraMs: 15_000 };
 
 export const noFaults: Experiment = {
   name: 'no-faults',
   occasion: 'without any fault',
-  plan: (trial) => ({ ...oneRound(trial, warmUp), verify: () => learn(trial) }),
+  plan(trial) {
+    let lastOfStartup = 0;
+    const run = async (): Promise<Outcome> => {
+      const { redelivers } = trial.feeder;
+      lastOfStartup = await (redelivers ? warmUpConsumer(trial) : warmUpEndpoint(trial));
+      const work = redelivers ? 'processed input and committed in every partition' : 'accepted input and delivered it';
+      return { isMet: true, description: `The service ${work}.` };
+    };
+    return { rounds: [{ run }], verify: () => learn(trial, lastOfStartup) };
+  },
   diagnose: ({ usualRemedy }) => ({
     remedy: `If it skips such records on purpose, exclude them with --filter, or name the topic that gets them. ${usualRemedy}`,
   }),
@@ -33,16 +45,8 @@ export async function createTopics({ cluster, spec: { delivery, instances } }: T
   }
 }
 
-async function warmUp(trial: Trial): Promise<Outcome> {
-  const { redelivers } = trial.feeder;
-  await (redelivers ? warmUpConsumer(trial) : warmUpEndpoint(trial));
-  trial.outputs.endInputWithoutFaults();
-  const work = redelivers ? 'processed input and committed in every partition' : 'accepted input and delivered it';
-  return { isMet: true, description: `The service ${work}.` };
-}
-
 /** The command fails until the service listens, and a producer may connect only for its first record. */
-async function warmUpEndpoint(trial: Trial): Promise<void> {
+async function warmUpEndpoint(trial: Trial): Promise<number> {
   const { feeder } = trial;
   trial.begin('the run without faults');
   await trial.startInput();
@@ -54,11 +58,13 @@ async function warmUpEndpoint(trial: Trial): Promise<void> {
     const before = trial.progress.arrivedCount;
     if (await trial.until(({ arrivedCount }) => arrivedCount > before)) continue;
     if (feeder.problem !== null) throw failing();
-    throw trial.clients.length === 0 ? neverConnected() : await explainMissingOutput(trial);
+    throw trial.clients.length === 0 ? neverConnected() : explainMissingOutput(trial);
   }
+  return 0;
 }
 
-async function warmUpConsumer(trial: Trial): Promise<void> {
+/** Returns the number of the last input that a rebalance during the start may have repeated. */
+async function warmUpConsumer(trial: Trial): Promise<number> {
   const { cluster, spec, feeder } = trial;
   if (!(await trial.until(() => trial.clients.length > 0))) throw neverConnected();
   trial.begin('waiting for its group');
@@ -74,11 +80,11 @@ async function warmUpConsumer(trial: Trial): Promise<void> {
   await feeder.feed(2);
   const assertIdsMatch = watchIds(trial);
   const waitFor = async (isDone: (progress: Progress) => boolean): Promise<void> => {
-    const isDoneOrThrows = async (progress: Progress) => {
-      await assertIdsMatch();
+    const isDoneOrThrows = (progress: Progress) => {
+      assertIdsMatch();
       return isDone(progress);
     };
-    if (!(await trial.until(isDoneOrThrows))) throw await explainMissingOutput(trial);
+    if (!(await trial.until(isDoneOrThrows))) throw explainMissingOutput(trial);
   };
   await waitFor(({ arrivedCount }) => arrivedCount > 0);
   await waitFor((progress) => progress.hasPassed(startOffsets));
@@ -94,23 +100,27 @@ async function warmUpConsumer(trial: Trial): Promise<void> {
   for (const first of trial.progress.byPartition.map((cases) => cases.find(hasArrived))) {
     if (first !== undefined) trial.ignoreInputBefore(first.input);
   }
+  const lastOfStartup = trial.numbers.last;
   // A sample that the service always drops must not be blamed on a fault.
   await feeder.feed(Math.max(2, feeder.sampleCount));
   await trial.until(async () => (await cluster.backend('chaosStatus', {})).run?.commitIntervalMs !== null);
+  return lastOfStartup;
 }
 
 /** Throws if the run without faults has shown that the experiments would not test the service's real work. */
-async function learn(trial: Trial): Promise<void> {
+async function learn(trial: Trial, lastOfStartup: number): Promise<void> {
   const { outputs, dependencies, numbers, savedRows } = trial;
   trial.endMeasuring();
   const { cases, arrivedCount } = trial.progress;
   const counts = outputs.counts(cases);
   const used = counts.filter(({ records }) => records > 0).map(({ name }) => name);
-  const empty = counts.find(({ name, records }) => records === 0 && !isForFailures(name))?.name;
-  if (empty !== undefined && used.every(isForFailures)) {
+  const empty = counts.find(({ name, records }) => records === 0 && !outputs.isForFailures(name))?.name;
+  if (empty !== undefined && used.every((name) => outputs.isForFailures(name))) {
+    const mayBeReversed = empty !== ROWS && !used.some(saysDeadLetters);
+    const otherWay = mayBeReversed ? ` If ${quoted(empty)} is for dead letters, name it with --dead-letter-topic.` : '';
     throw new Inconclusive(
       'only-dead-letters',
-      `every input went to ${listed(used, quoted)}, and none to ${empty === ROWS ? 'the database' : quoted(empty)}. ${validInputHint(trial.feeder)}`,
+      `every input went to ${listed(used, quoted)}, and none to ${empty === ROWS ? 'the database' : quoted(empty)}. ${validInputHint(trial.feeder)}${otherWay}`,
     );
   }
   for (const each of dependencies) {
@@ -126,14 +136,45 @@ async function learn(trial: Trial): Promise<void> {
       '--saved-command printed the ID of no input. It must print the column that holds {id}, from a table that keeps its rows.',
     );
   }
-  const judged = () => outputs.withoutFaults(trial.progress.cases);
-  const expected = outputs.names.filter(
-    (name) => !isForFailures(name) || judged().some(({ copies }) => copies.has(name)),
-  );
-  if (expected.length > 1) {
-    // An input may reach one output later than another.
-    const isComplete = () => judged().every(({ copies }) => expected.every((name) => copies.has(name)));
-    await trial.until(isComplete, { timeoutMs: trial.stallMs, extraMs: trial.usualIntervalMs });
-  }
-  outputs.learn(judged());
+  outputs.learn(await sampleOf(trial, lastOfStartup));
+  await findRareSteps(trial);
+}
+
+/** Every fault would wait in vain for a write to a step that only a few early inputs took. */
+async function findRareSteps(trial: Trial): Promise<void> {
+  const sizes = new Map(trial.account.withRole('step').map((step) => [step, step.counts.size]));
+  const unused = () => [...sizes].flatMap(([step, size]) => (step.counts.size > size ? [] : step));
+  const enough = trial.progress.arrivedCount + SAMPLE.max;
+  if (sizes.size > 0) await trial.until(({ arrivedCount }) => unused().length === 0 || arrivedCount > enough);
+  for (const step of unused()) step.isOrdinary = false;
+}
+
+/** Returns enough inputs to show each way that the service has, once they have all their records. */
+async function sampleOf(trial: Trial, lastOfStartup: number): Promise<Input[]> {
+  const { account, outputs } = trial;
+  // The service has written all records of an input that it awaits when it turns to the next.
+  const finished = ({ byPartition }: Progress): Input[] =>
+    byPartition
+      .flatMap((cases) => cases.slice(0, Math.max(0, cases.findLastIndex(hasArrived))))
+      .filter((each) => each.number > lastOfStartup && hasArrived(each));
+  const isSimple = (): boolean =>
+    outputs.names.length === 1 &&
+    account.withRole('step', 'gap').length === 0 &&
+    finished(trial.progress).every(({ copies }) => Math.max(...copies.values()) === 1);
+  const deadlineMs = trial.nowMs + SAMPLE.extraMs;
+  await trial.until((progress) => {
+    const { length } = finished(progress);
+    return length >= SAMPLE.max || (length >= SAMPLE.min && (isSimple() || trial.nowMs > deadlineMs));
+  });
+
+  const numbers = new Set(finished(trial.progress).map(({ number }) => number));
+  const sample = () => trial.progress.cases.filter(({ number }) => numbers.has(number));
+  // A record that the service does not await may follow much later, and a step must show how long it keeps one.
+  const isComplete = (): boolean =>
+    outputs.names.every((name) => outputs.isForFailures(name) || sample().some(({ copies }) => copies.has(name))) &&
+    new Expectation(sample().map(({ copies }) => copies)).optional().length === 0 &&
+    sample().every(({ isParked }) => !isParked);
+  const quietUntilMs = trial.nowMs + trial.stallMs + trial.usualIntervalMs;
+  await trial.until(() => isComplete() || trial.nowMs > quietUntilMs);
+  return sample();
 }

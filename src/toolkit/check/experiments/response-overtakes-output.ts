@@ -1,5 +1,6 @@
 /** Holds an endpoint's writes to Kafka and then kills it, which shows an early response or a dual write. */
-import { type Experiment, ifWritesTopics, roundsByTopic } from '../experiment.ts';
+import { type Experiment, ifWritesTopics } from '../experiment.ts';
+import { singleHolds } from '../single-writes.ts';
 import { holdOutput } from '../write-faults.ts';
 
 export const responseOvertakesOutput: Experiment = {
@@ -7,7 +8,7 @@ export const responseOvertakesOutput: Experiment = {
   occasion: 'when its output is acknowledged late',
   plan(trial) {
     if (trial.feeder.redelivers) return null;
-    return ifWritesTopics(trial, { rounds: [{ run: () => holdOutput(trial) }, ...roundsByTopic(trial, holdOutput)] });
+    return ifWritesTopics(trial, { rounds: [{ run: () => holdOutput(trial) }, ...singleHolds(trial)] });
   },
   holdsWrites: true,
 };

@@ -6,7 +6,7 @@ import { EARLY_COMMIT, type Experiment, ifWritesTopics, type Outcome, oneRound }
 import { isBelow } from '../feeder.ts';
 import { hasArrived, type Progress } from '../progress.ts';
 import type { Trial } from '../trial.ts';
-import { onTopics } from '../write-faults.ts';
+import { allTopics, onTopics } from '../write-faults.ts';
 
 const DELAY_MS = 500;
 const BATCH = 4;
@@ -23,13 +23,13 @@ export const slowWrites: Experiment = {
 };
 
 async function delayWrites(trial: Trial): Promise<Outcome> {
-  const fault = await onTopics(trial, trial.spec.delivery.to, { hold: true });
+  const fault = await onTopics(trial, allTopics(trial), { hold: true });
   await trial.feeder.feed(BATCH);
   const endOffsets = new Map(trial.feeder.endOffsets);
   let [heldSinceMs, wasOvertaken] = [Infinity, false];
   const step = async (progress: Progress): Promise<boolean> => {
     const missing = progress.cases.filter((each) => !hasArrived(each));
-    const overtaken = missing.filter((each) => progress.isPromised(each)).length;
+    const overtaken = progress.overtaken.length;
     wasOvertaken ||= overtaken > 0;
     // The held write still arrives after a kill, so one overtaken record shows nothing. A larger batch follows.
     const isOver = overtaken > 1 || (wasOvertaken && !missing.some(({ input }) => isBelow(input, endOffsets)));

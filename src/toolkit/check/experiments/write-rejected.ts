@@ -4,11 +4,23 @@ import {
   ifWritesTopics,
   type Outcome,
   type Plan,
+  type Round,
   roundsByInput,
   STORES_FAILURES,
 } from '../experiment.ts';
+import { roundsAfterStep, roundsByRecord } from '../single-writes.ts';
 import type { Trial } from '../trial.ts';
-import { everyWrite, onTopics, REJECTION, REJECTION_MS, sustain, withRejectedDeadLetters } from '../write-faults.ts';
+import {
+  dependencyDestination,
+  everyWrite,
+  onTopics,
+  REJECTION,
+  REJECTION_MS,
+  sustain,
+  topicDestination,
+} from '../write-faults.ts';
+
+const COURSE = { durationMs: REJECTION_MS, kill: 'if-overtaken' } as const;
 
 export const writeRejected: Experiment = {
   name: 'write-rejected',
@@ -23,16 +35,38 @@ export const writeRejected: Experiment = {
 function plan(trial: Trial): Plan {
   // A service may store only the records whose write has failed.
   const parkedMs = trial.spec.timeoutMs / 2;
-  const { mainTopics } = trial.outputs;
+  const byTopic = trial.outputs.mainTopics.map((topic) => ({
+    run: () => reject(trial, topic),
+    destination: topicDestination(trial, topic),
+  }));
   const rounds = [
-    ...mainTopics.map((topic) => ({ run: () => reject(trial, topic), parkedMs })),
-    ...roundsByInput(trial, { run: () => reject(trial), parkedMs }),
+    ...byTopic,
+    ...roundsByRecord(trial, { error: REJECTION }, COURSE),
+    ...roundsByInput(trial, { run: () => reject(trial) }),
+    ...roundsAfterSteps(trial),
   ];
-  return ifWritesTopics(trial, { rounds: withRejectedDeadLetters(trial, rounds) });
+  return ifWritesTopics(trial, { rounds: rounds.map((round) => ({ ...round, parkedMs })) });
+}
+
+/** The steps that only a failure uses are not known yet. They follow at the end of the check. */
+function roundsAfterSteps(trial: Trial): Round[] {
+  const { account, dependencies, outputs } = trial;
+  const destinations = [
+    ...outputs.mainTopics.map((topic) => topicDestination(trial, topic)),
+    ...dependencies.flatMap((each) =>
+      each.traffic.targets.slice(0, 1).map((target) => dependencyDestination(each, target)),
+    ),
+  ];
+  return account
+    .withRole('step')
+    .filter(({ isOrdinary }) => isOrdinary)
+    .flatMap((step) =>
+      destinations.filter(({ topic }) => topic !== step.name).flatMap((each) => roundsAfterStep(trial, step, each)),
+    );
 }
 
 async function reject(trial: Trial, topic?: string): Promise<Outcome> {
   const fault = await onTopics(trial, topic === undefined ? trial.outputs.mainTopics : [topic], { error: REJECTION });
   const effect = `${everyWrite(topic)} got ${REJECTION}`;
-  return sustain(trial, fault, { effect, durationMs: REJECTION_MS, kill: 'if-overtaken' });
+  return sustain(trial, fault, { ...COURSE, effect });
 }

@@ -11,6 +11,7 @@ import { RecordMatcher } from '../filter/record-matcher.ts';
 import { memoryOf } from '../records/read-topic.ts';
 import type { Reader } from '../records/reader.ts';
 import { RecordDecoder } from '../schemas/record-decoder.ts';
+import type { Arrival, Copies } from './expectation.ts';
 import { type Case, type Findings, ID_LIST, Ledger, placeName } from './ledger.ts';
 import { idOfBytes, idOfValue, RecordIds, shownId } from './record-ids.ts';
 import type { Place } from './record-path.ts';
@@ -48,8 +49,22 @@ export class Comparison {
     return this.#read(reader, (records) => this.#addOutputs(records));
   }
 
+  /** Reads one whole topic, and compares its order. */
+  async compareTopic(reader: Source): Promise<void> {
+    await this.readOutputs(reader);
+    await runTimeSliced(this.#ledger.endOutput(), this.#budget);
+  }
+
   async readIds(ids: readonly unknown[]): Promise<void> {
     await runTimeSliced(this.#addIds(ids), this.#budget);
+  }
+
+  get hasComparedOrder(): boolean {
+    return this.#ledger.hasComparedOrder;
+  }
+
+  inputCounts(): [Copies, number][] {
+    return this.#ledger.inputCounts();
   }
 
   /** Returns every input that needs an output. */
@@ -57,8 +72,8 @@ export class Comparison {
     return this.#ledger.cases();
   }
 
-  async findings(): Promise<Findings> {
-    return runTimeSliced(this.#ledger.findings(), this.#budget);
+  async findings(arrivalOf: (copies: Copies, id: string) => Arrival): Promise<Findings> {
+    return runTimeSliced(this.#ledger.findings(arrivalOf), this.#budget);
   }
 
   /** Records look lost if the outputs carry their IDs elsewhere, and an example shows that at a glance. */
@@ -118,6 +133,7 @@ export class Comparison {
       this.#addOutput({ topic: ID_LIST.topic, partition: ID_LIST.partition, offset }, id);
       yield;
     }
+    if (ids.length > 0) yield* this.#ledger.endOutput();
   }
 
   #addOutput(place: Place, id: string | Failure): void {

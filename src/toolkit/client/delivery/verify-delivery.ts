@@ -9,6 +9,7 @@ import { requestError } from '../request-errors.ts';
 import { assertTopicName } from '../topic-names.ts';
 import { caseLines } from './case-choice.ts';
 import { Comparison } from './comparison.ts';
+import { judgeHistory, unusedTopicNotes } from './history-judge.ts';
 import { type Case, placeName, type ViolationKind } from './ledger.ts';
 import { shownId } from './record-ids.ts';
 import type { DeliveryHistory, RecordPath } from './record-path.ts';
@@ -43,13 +44,13 @@ async function verify(
   const inputs = await Promise.all(from.map((topic) => openScan(session, topic, waitUntilMs)));
   const outputs = await Promise.all(to.map((topic) => openScan(session, topic, awaitsOutputs ? waitUntilMs : 0)));
   for (const { reader } of inputs) await comparison.readInputs(reader);
-  for (const { reader } of outputs) await comparison.readOutputs(reader);
+  for (const { reader } of outputs) await comparison.compareTopic(reader);
   await comparison.readIds(ids ?? []);
   const notes = (await Promise.all([...inputs, ...outputs].map((scan) => scan.hiddenRecords()))).flat();
   if (counts.inputs === 0) throw invalid([nothingToCheck(from, counts.excluded), ...notes].join(' '));
 
-  const findings = await comparison.findings();
-  const mayOnlyLookLost = findings.lost.count > 0 && outputs.some(({ isBlocked }) => isBlocked);
+  const { findings, undecided } = await judgeHistory(comparison, check);
+  const mayOnlyLookLost = (findings.lost.count > 0 || undecided !== null) && outputs.some(({ isBlocked }) => isBlocked);
   if (mayOnlyLookLost && !awaitsOutputs) return verify(session, check, { explain, awaitsOutputs: true });
   const isForbidden = { lost: true, repeated: guarantee === 'exactly-once', reordered: ordered };
   const kinds = (['lost', 'repeated', 'reordered'] as const).filter(
@@ -62,7 +63,9 @@ async function verify(
         'If its producer has died, restart that producer, or end it with abortTransaction or "ottla transactions abort".';
       throw new TestkitError('OTTLA_TIMEOUT', [problem, ...notes, remedy].join(' '));
     }
+    if (undecided !== null) throw invalid([undecided, ...notes].join(' '));
     await assertTested(session, () => comparison.cases());
+    notes.push(...unusedTopicNotes(comparison, to));
     return { ...counts, repeated: findings.repeated.count, reordered: findings.reordered.count, notes };
   }
 

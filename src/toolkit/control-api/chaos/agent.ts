@@ -80,7 +80,8 @@ class BrokerAgent implements Agent, FaultSource {
       clientId: context.clientId ?? '',
       nodeId: this.node.nodeId,
       sharesConnection: this.#memberConnections.has(context.connection),
-      memberId: memberId || undefined,
+      // The transactions of kafkajs commit offsets without naming their member.
+      memberId: memberId || (api === 'TxnOffsetCommit' ? this.members.latestOf(groupId) : undefined),
       position: api === 'OffsetCommit' ? positionOf(body as object as OffsetCommitRequest) : undefined,
     };
     if (Object.values(sighting).some((value) => String(value).length > NAME_LENGTH_MAX)) return null;

@@ -44,7 +44,10 @@ export class Experiments {
 
   /** A chosen experiment is too short to improve on an earlier measurement. */
   get commitIntervalMs(): number | null {
-    const [earlier, own] = [this.earlierIntervalMs, this.workload.commitIntervalMs];
+    const [earlier, own] = [
+      this.plan.application?.commitIntervalMs ?? this.earlierIntervalMs,
+      this.workload.commitIntervalMs,
+    ];
     return this.plan.isChosen && this.plan.names.length > 0 ? (earlier ?? own) : (own ?? earlier);
   }
 

@@ -48,6 +48,10 @@ export class GroupMembers {
     remember(this.#members, memberId, { group, connections: [connection] });
   }
 
+  latestOf(group: string | undefined): string | undefined {
+    return [...this.#members].findLast(([, member]) => member.group === group)?.[0];
+  }
+
   /** A living member may have closed a connection too. It then rejoins, as after any expiry. */
   async expireDead(): Promise<void> {
     for (const [memberId, { group, connections }] of this.#members) {

@@ -9,6 +9,8 @@ export interface Application {
   readonly outputs: readonly string[];
   /** The groups that read the inputs. */
   readonly groups: readonly string[];
+  /** It was measured without faults, which would have lengthened it. */
+  readonly commitIntervalMs?: number | undefined;
 }
 
 const topicOf = (partition: string): string => partition.slice(0, partition.lastIndexOf('-'));

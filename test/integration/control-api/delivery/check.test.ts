@@ -4,6 +4,7 @@ import { expect, onTestFinished, test, vi } from 'vitest';
 import { runToCompletion } from '../../../../src/base/steps.ts';
 import { connect } from '../../../../src/index.ts';
 import { sampleOf } from '../../../../src/toolkit/client/delivery/case-choice.ts';
+import { Expectation } from '../../../../src/toolkit/client/delivery/expectation.ts';
 import { Ledger } from '../../../../src/toolkit/client/delivery/ledger.ts';
 import { clientCli } from '../../../support/clients/client-cli.ts';
 import { transactionalProducer } from '../../../support/clients/open-transactions.ts';
@@ -50,6 +51,37 @@ test('order is checked by default for topics, and on request for a list of IDs',
   expect(await failureOf(kafka.verifyDelivery({ ...input, ids: [2, 1], ordered: true }))).toContain('at ids[1]');
 });
 
+test('topics that should be copies must have the same inputs, unless one is for dead letters', async () => {
+  const kafka = await started();
+  const held = { orders: 'abcde', paid: 'abcde', copy: 'abcde', audit: 'abd', errors: 'abd', failed: 'a', dlq: 'abd' };
+  for (const [topic, keys] of Object.entries(held)) await kafka.produce(topic, keyed(keys));
+  const verify = (other, rules) => kafka.verifyDelivery({ from: 'orders', to: ['paid', other], ...rules });
+  for (const other of ['audit', 'errors']) {
+    expect(await failureOf(verify(other), 'OTTLA_INVALID_ARGUMENT')).toMatch(
+      /share 3 inputs, but differ in 2.*Verify each alone/,
+    );
+  }
+  expect(await verify('copy')).toMatchObject({ notes: [] });
+  expect(await failureOf(verify('copy', { guarantee: 'exactly-once' }))).toContain('5 repeated');
+  await kafka.createTopic('empty');
+  expect(await verify('empty')).toMatchObject({
+    notes: [expect.stringContaining('No input has an output in "empty"')],
+  });
+  expect(await verify('dlq')).toMatchObject({ repeated: 3 });
+  expect(await verify('failed')).toMatchObject({ repeated: 1 });
+});
+
+test('an order that was asked for must have been compared', async () => {
+  const kafka = await started();
+  await kafka.produce('orders', keyed('abc'));
+  await kafka.produce('paid', keyed('cba'));
+  await kafka.verifyDelivery(ROUTE);
+  for (const id of [undefined, { expression: 'key' }]) {
+    const call = kafka.verifyDelivery({ ...ROUTE, id, ordered: true });
+    expect(await failureOf(call, 'OTTLA_INVALID_ARGUMENT')).toContain('Could not verify the order');
+  }
+});
+
 test('the ledger agrees with a comparison of all pairs', async () => {
   const inputLists = fc.array(fc.record({ partition: fc.nat(1), key: fc.constantFrom('a', 'b', null) }));
   const outputLists = fc.array(fc.record({ partition: fc.nat(1), id: fc.nat(9) }), { maxLength: 20, size: 'max' });
@@ -60,6 +92,7 @@ test('the ledger agrees with a comparison of all pairs', async () => {
     }
     for (const [offset, { partition, id }] of outputs.entries())
       ledger.addOutput({ topic: 'out', partition, offset }, `${id}`);
+    runToCompletion(ledger.endOutput());
     const rows = inputs.map(({ key, partition }, id) => {
       const targets = outputs.filter((each) => each.id === id).map((each) => each.partition);
       const path = key !== null && new Set(targets).size === 1 ? `${key}${partition}${targets[0]}` : id;
@@ -69,7 +102,7 @@ test('the ledger agrees with a comparison of all pairs', async () => {
       const cases = rows.filter(isCase).map(({ id }) => id);
       return { count: cases.length, cases: sampleOf(cases).map((id) => ({ id: `${id}` })) };
     };
-    expect(runToCompletion(ledger.findings())).toMatchObject({
+    expect(runToCompletion(ledger.findings((copies) => new Expectation([]).arrivalOf(copies)))).toMatchObject({
       lost: found(({ count }) => count === 0),
       repeated: found(({ count }) => count > 1),
       reordered: found((a) => rows.some((b) => b.id > a.id && b.path === a.path && b.first < a.first)),
@@ -78,7 +111,7 @@ test('the ledger agrees with a comparison of all pairs', async () => {
   await fc.assert(fc.property(inputLists, outputLists, agrees), { seed: 1, numRuns: 1000 });
 });
 
-test.each([{ inputsMax: 2 }, { bytesMax: 400 }])('the ledger stops at %o', (limits) => {
+test.each([{ inputsMax: 2 }, { bytesMax: 500 }])('the ledger stops at %o', (limits) => {
   const ledger = new Ledger(limits);
   const add = (offset) => ledger.addInput({ topic: 'in', partition: 0, offset }, { id: `${offset}`, key: null });
   add(0);
