@@ -2,10 +2,10 @@
 import { quoted } from '../../base/phrases.ts';
 import type { Problem } from '../control-api/advice/remedies.ts';
 import type { ChaosExperimentName } from '../public/chaos.ts';
+import type { Destination } from './destination.ts';
 import { hasArrived } from './progress.ts';
 import type { Trial } from './trial.ts';
 import type { ExperimentResult, Warning } from './verdict.ts';
-import type { Destination } from './write-faults.ts';
 
 export interface Experiment {
   readonly name: string;

@@ -1,9 +1,9 @@
 /** Notes which failure sends records to which topic, so that dead letters and retry topics get their own faults. */
 import type { WrittenTopic } from './account.ts';
+import type { Destination } from './destination.ts';
 import type { Experiment, Round } from './experiment.ts';
 import { roundsOfSideTopic } from './single-writes.ts';
 import type { Trial } from './trial.ts';
-import type { Destination } from './write-faults.ts';
 
 interface Use {
   readonly topic: WrittenTopic;

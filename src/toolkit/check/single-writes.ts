@@ -5,12 +5,12 @@
 import { quoted } from '../../base/phrases.ts';
 import type { FaultRule } from '../public/faults.ts';
 import type { WrittenTopic } from './account.ts';
+import type { Destination, WriteFault } from './destination.ts';
 import { type Diagnosis, type Outcome, type Round, roundsByTopic } from './experiment.ts';
 import { hasArrived } from './progress.ts';
 import type { Trial } from './trial.ts';
 import {
   type Course,
-  type Destination,
   HOLD,
   holdMs,
   holdOutput,
@@ -19,7 +19,6 @@ import {
   REJECTION_MS,
   sustain,
   topicDestination,
-  type WriteFault,
 } from './write-faults.ts';
 
 const RECORDS_MAX = 4;

@@ -5,17 +5,12 @@
  */
 import { quoted } from '../../base/phrases.ts';
 import type { FaultRule } from '../public/faults.ts';
-import type { WrittenTopic } from './account.ts';
 import type { Dependency } from './dependency.ts';
+import type { Destination, WriteFault } from './destination.ts';
 import type { Outcome } from './experiment.ts';
 import type { Progress } from './progress.ts';
 import type { RequestFault, Target } from './traffic.ts';
 import type { Trial } from './trial.ts';
-
-export interface WriteFault {
-  hits(): Promise<number>;
-  end(): Promise<void>;
-}
 
 interface TopicFault extends WriteFault {
   isHolding(): Promise<boolean>;
@@ -130,17 +125,6 @@ export async function holdOutput(trial: Trial, topic?: string): Promise<Outcome>
   const fault = await onTopics(trial, topic === undefined ? allTopics(trial) : [topic], HOLD);
   const effect = `The service was killed after its output${topic === undefined ? '' : ` to ${quoted(topic)}`} had been held`;
   return sustain(trial, fault, { effect, durationMs: holdMs(trial), kill: 'always' });
-}
-
-/** Somewhere that the service writes. A failure there may send records to a retry topic, or make dead letters. */
-export interface Destination {
-  readonly name: string;
-  readonly topic?: string;
-  /** The failure is meant for a record that the service reads from this step. It may stop at any other. */
-  readonly step?: WrittenTopic | undefined;
-  fail(): Promise<WriteFault>;
-  /** The held writes are never applied. */
-  hold(): Promise<WriteFault>;
 }
 
 export function topicDestination(
