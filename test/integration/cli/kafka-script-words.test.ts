@@ -97,10 +97,11 @@ test.each([
   expect(await run(line)).toMatchObject({ exitCode, [stream]: exception });
 });
 
-test('the console producer names the exception of a write that it gave up retrying', { timeout: 120_000 }, async () => {
+test('the console producer names the exception of a write that it gave up retrying', async () => {
   await broker.fault({ api: 'Produce', topic: 'orders', error: 'NOT_ENOUGH_REPLICAS', times: 'always' });
   const stderr = expect.stringContaining('errors.NotEnoughReplicasException: ');
-  expect(await run('kafka-console-producer @ --topic orders')).toMatchObject({ exitCode: 1, stderr });
+  const line = 'kafka-console-producer @ --topic orders --command-property delivery.timeout.ms=3000';
+  expect(await run(line)).toMatchObject({ exitCode: 1, stderr });
 });
 
 test('kafka-reassign-partitions names the exception on standard output', async () => {
