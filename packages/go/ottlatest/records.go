@@ -91,21 +91,22 @@ func (r newRecordJSON) MarshalJSON() ([]byte, error) {
 // setContent gives structured data a form with and without a schema, because only the broker knows the topic's.
 func setContent(fields map[string]any, name string, content any) error {
 	plain, err := bytesOf(content)
-	if err != nil {
-		return err
-	}
 	value := reflect.ValueOf(content)
 	_, isRaw := content.(json.RawMessage)
-	if value.Kind() == reflect.String && utf8.Valid(plain) {
+	switch {
+	case err != nil:
+		// Only a schema can encode NaN.
+		fields[name+"Error"] = fmt.Sprintf("cannot be written as JSON: %v.", err)
+	case value.Kind() == reflect.String && utf8.Valid(plain):
 		fields[name] = string(plain)
 		return nil
+	default:
+		fields[name+"Base64"] = plain
+		if plain == nil || value.Kind() == reflect.String || isByteSlice(value) && !(isRaw && json.Valid(plain)) {
+			return nil
+		}
 	}
-	fields[name+"Base64"] = plain
-	if plain == nil || value.Kind() == reflect.String || isByteSlice(value) && !(isRaw && json.Valid(plain)) {
-		return nil
-	}
-	tagged, err := withTags(bytes.TrimSpace(plain), value)
-	fields[map[string]string{"key": "decodedKey", "value": "decodedValue"}[name]] = tagged
+	fields[map[string]string{"key": "decodedKey", "value": "decodedValue"}[name]], err = jsonOf(content)
 	return err
 }
 
@@ -162,6 +163,8 @@ type Record struct {
 	KeySchema, ValueSchema   *RecordSchema
 	// KeyError and ValueError say why a key or a value that seems to name a schema could not be decoded.
 	KeyError, ValueError string
+
+	logicalKey, logicalValue string
 }
 
 // recordJSON is a record with encoding=base64.
@@ -176,6 +179,8 @@ type recordJSON struct {
 	Transaction  string        `json:"transaction"`
 	DecodedKey   string        `json:"decodedKeyJson"`
 	DecodedValue string        `json:"decodedValueJson"`
+	LogicalKey   string        `json:"logicalKeyJson"`
+	LogicalValue string        `json:"logicalValueJson"`
 	KeySchema    *RecordSchema `json:"keySchema"`
 	ValueSchema  *RecordSchema `json:"valueSchema"`
 	KeyError     string        `json:"keyError"`
@@ -185,11 +190,11 @@ type recordJSON struct {
 // Text returns the value as a string.
 func (r Record) Text() string { return string(r.Value) }
 
-// JSON stores the value in the target, as [json.Unmarshal] does, after decoding it if it has a schema. A tombstone counts
-// as null.
+// JSON stores the value in the target, as [json.Unmarshal] does, after decoding it if it has a schema. Bytes, times,
+// durations and numbers then fit the types that they were written from. A tombstone counts as null.
 func (r Record) JSON(target any) error {
 	if r.DecodedValue != nil || r.ValueError != "" {
-		return r.decode("value", r.Value, r.DecodedValue, r.ValueSchema, r.ValueError, target, false)
+		return r.decode("value", r.Value, r.DecodedValue, r.logicalValue, r.ValueSchema, r.ValueError, target, false)
 	}
 	value := r.Value
 	if value == nil {
@@ -280,6 +285,7 @@ func (b *Broker) Records(ctx context.Context, topic string, options RecordsOptio
 	timeout := b.timeoutOr(options.Timeout)
 	parameters := query{
 		"encoding":  "base64",
+		"logical":   true,
 		"atLeast":   options.AtLeast,
 		"timeoutMs": durationMs(timeout),
 		"partition": options.Partition,
@@ -308,6 +314,7 @@ func (b *Broker) Records(ctx context.Context, topic string, options RecordsOptio
 		records[i] = Record{
 			r.Topic, r.Partition, r.Offset, timeOf(r.Timestamp), r.Key, r.Value, r.Headers, r.Transaction,
 			rawJSON(r.DecodedKey), rawJSON(r.DecodedValue), r.KeySchema, r.ValueSchema, r.KeyError, r.ValueError,
+			r.LogicalKey, r.LogicalValue,
 		}
 	}
 	return records, nil

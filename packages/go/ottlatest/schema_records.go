@@ -1,9 +1,7 @@
 package ottlatest
 
 import (
-	"bytes"
 	"encoding/json"
-	"reflect"
 )
 
 // ProduceOptions says how to write records. A key or a value that a schema encodes is converted by [json.Marshal] first,
@@ -78,17 +76,16 @@ func (b Bytes) MarshalJSON() ([]byte, error) {
 
 // DecodeKey is like [Record.DecodeValue], for the key.
 func (r Record) DecodeKey(target any) error {
-	return r.decode("key", r.Key, r.DecodedKey, r.KeySchema, r.KeyError, target, true)
+	return r.decode("key", r.Key, r.DecodedKey, r.logicalKey, r.KeySchema, r.KeyError, target, true)
 }
 
-// DecodeValue stores DecodedValue in the target, as [json.Unmarshal] does, except that a number in an interface value is
-// a [json.Number], which keeps its digits, and that a []byte gets Avro's bytes. A tombstone counts as null. It fails if the
-// value was not decoded.
+// DecodeValue is like [Record.JSON], except that a number in an interface value is a [json.Number], which keeps its digits.
+// It fails if the value was not decoded.
 func (r Record) DecodeValue(target any) error {
-	return r.decode("value", r.Value, r.DecodedValue, r.ValueSchema, r.ValueError, target, true)
+	return r.decode("value", r.Value, r.DecodedValue, r.logicalValue, r.ValueSchema, r.ValueError, target, true)
 }
 
-func (r Record) decode(field string, stored []byte, decoded json.RawMessage, schema *RecordSchema, reason string, target any, usesNumber bool) error {
+func (r Record) decode(field string, stored []byte, decoded json.RawMessage, logical string, schema *RecordSchema, reason string, target any, usesNumber bool) error {
 	const format = "Cannot decode the %s at offset %d in partition %d of topic %q: %v"
 	if stored == nil {
 		decoded = json.RawMessage("null")
@@ -99,17 +96,8 @@ func (r Record) decode(field string, stored []byte, decoded json.RawMessage, sch
 		}
 		return newError(CodeInvalidArgument, nil, format, field, r.Offset, r.Partition, r.Topic, reason)
 	}
-	if schema != nil && schema.Type == Avro {
-		var err error
-		if decoded, err = withBase64(decoded, reflect.TypeOf(target)); err != nil {
-			return newError(CodeInvalidArgument, err, format, field, r.Offset, r.Partition, r.Topic, err)
-		}
-	}
-	decoder := json.NewDecoder(bytes.NewReader(decoded))
-	if usesNumber {
-		decoder.UseNumber()
-	}
-	if err := decoder.Decode(target); err != nil {
+	reader := valueReader{isAvro: schema != nil && schema.Type == Avro, usesNumber: usesNumber}
+	if err := reader.unmarshal(decoded, logical, target); err != nil {
 		return newError(CodeInvalidArgument, err, format, field, r.Offset, r.Partition, r.Topic, err)
 	}
 	return nil

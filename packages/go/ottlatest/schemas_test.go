@@ -139,7 +139,7 @@ func TestValuesKeepTheirTypesForASchema(t *testing.T) {
 		Raw    json.RawMessage
 	}{base{[]byte("hi"), []byte("hi")}, "aGk=", map[int][]any{7: {nil, []byte("hi"), time.Unix(0, 0).UTC(), 1e16, 1}}, []byte(`"a"`)}
 	equal(t, string(must(jsonOf(&value))), `{"Data":{"$ottlaBytes":"aGk="},"Hidden":"aGk=","items":{"7":[null,{"$ottlaBytes":"aGk="},`+
-		`{"$ottlaTime":"1970-01-01T00:00:00Z"},{"$ottlaNumber":"10000000000000000"},1]},"Raw":"a"}`)
+		`{"$ottlaTime":["1970-01-01T00:00:00Z","1970-01-01T00:00:00Z"]},{"$ottlaNumber":"10000000000000000"},1]},"Raw":"a"}`)
 	contains(t, errorOf(jsonOf([]string{"\xff"})).Error(), "not UTF-8")
 }
 

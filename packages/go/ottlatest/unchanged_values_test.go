@@ -1,8 +1,12 @@
 package ottlatest
 
 import (
+	"encoding/hex"
 	"encoding/json"
+	"math"
+	"strings"
 	"testing"
+	"time"
 )
 
 func TestAvroBytesAreReadBackUnchanged(t *testing.T) {
@@ -55,4 +59,63 @@ func TestTextThatJSONWouldChangeIsRefused(t *testing.T) {
 
 	kafka.Produce("orders", NewRecord{Key: "\xff", Value: []string{"\ufffd", `\ufffd`}})
 	equal(t, kafka.Records("orders")[0].Key, []byte{0xff})
+}
+
+type hexBytes []byte
+
+func (b *hexBytes) MarshalText() ([]byte, error) { return hex.AppendEncode(nil, *b), nil }
+
+func (b *hexBytes) UnmarshalText(text []byte) (err error) {
+	*b, err = hex.DecodeString(string(text))
+	return err
+}
+
+// epochMillis reads only a number, although the field also has a form as text.
+type epochMillis struct{ count int64 }
+
+func (m epochMillis) MarshalJSON() ([]byte, error)     { return json.Marshal(m.count) }
+func (m *epochMillis) UnmarshalJSON(text []byte) error { return json.Unmarshal(text, &m.count) }
+
+func TestTagsAndMethodsKeepTheirMeaning(t *testing.T) {
+	kafka := Start(t)
+	schema := `{"type":"record","name":"Own","fields":[
+		{"name":"Wait","type":"string"},{"name":"On","type":"string"},{"name":"Count","type":"string"},{"name":"Hex","type":"string"},
+		{"name":"Nanos","type":"long"},{"name":"Own","type":MILLIS},{"name":"Number","type":MILLIS},{"name":"Any","type":MILLIS},
+		{"name":"ByTime","type":{"type":"map","values":MILLIS}},{"name":"ByName","type":{"type":"map","values":MILLIS}}]}`
+	kafka.RegisterSchema("own-value", NewSchema{Schema: strings.ReplaceAll(schema, "MILLIS", `{"type":"long","logicalType":"timestamp-millis"}`)})
+	type own struct {
+		Wait   time.Duration `json:",string"`
+		On     bool          `json:",string"`
+		Count  int64         `json:",string"`
+		Hex    hexBytes
+		Nanos  time.Duration
+		Own    epochMillis
+		Number int64
+		Any    any
+		ByTime map[time.Time]time.Time
+		ByName map[string]time.Time
+	}
+	at := time.UnixMilli(5).UTC()
+	written := own{time.Second, true, 7, hexBytes{0xff}, time.Second, epochMillis{5}, 5, 5.0,
+		map[time.Time]time.Time{at: at}, map[string]time.Time{"a/~b": at, "": at.Add(time.Second)}}
+	kafka.Produce("own", NewRecord{Value: written})
+
+	var read own
+	equal(t, kafka.Records("own")[0].JSON(&read), nil)
+	equal(t, read, written)
+}
+
+func TestATimeIsAWholeKeyOrValue(t *testing.T) {
+	kafka := Start(t)
+	kafka.RegisterSchema("days-key", NewSchema{Schema: `{"type":"int","logicalType":"date"}`})
+	kafka.RegisterSchema("days-value", NewSchema{Schema: `{"type":"long","logicalType":"local-timestamp-millis"}`})
+	day := time.Date(2025, 1, 31, 0, 0, 0, 0, time.UTC)
+	kafka.Produce("days", NewRecord{Key: day, Value: 5})
+
+	var read time.Time
+	record := kafka.Records("days")[0]
+	equal(t, record.DecodeKey(&read), nil)
+	equal(t, read, day)
+	failsWith(t, record.JSON(&read), CodeInvalidArgument, "1970-01-01T00:00:00.005", "change that field's type")
+	failsWith(t, errorOf(kafka.Broker().Produce(ctx, "plain", NewRecord{Value: math.NaN()})), CodeInvalidArgument, "NaN", "Only a schema")
 }

@@ -3,7 +3,6 @@ import dataclasses
 import json
 import ssl
 import urllib.request
-from datetime import datetime
 from decimal import Decimal
 
 import pytest
@@ -114,8 +113,8 @@ def test_bad_records_are_explained(ottla):
     schema_id = ottla.register_schema("orders-value", ORDER).id
     with fails("OTTLA_INVALID_ARGUMENT", r"records\[0\]\.value\.id"):
         ottla.produce("orders", [{"value": {"id": "x", "price": 1, "tag": ""}}], value_schema="orders-value")
-    with fails("OTTLA_INVALID_ARGUMENT", r"value of records\[0\].*datetime"):
-        ottla.produce("orders", [{"value": {"id": datetime(2030, 1, 1)}}], value_schema="orders-value")
+    with fails("OTTLA_INVALID_ARGUMENT", r"value of records\[0\], at \.id,.*set"):
+        ottla.produce("orders", [{"value": {"id": {1}}}], value_schema="orders-value")
     ottla.produce("orders", [{"value": b"\0" + schema_id.to_bytes(4, "big") + b"\x80"}])
     [broken] = ottla.records("orders", decode=True)
     assert broken.decoded_value is None

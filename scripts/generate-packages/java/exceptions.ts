@@ -159,7 +159,11 @@ export const BUILDERS: Record<string, Builder> = {
   PageQuery: { of: ['browseRecords', 'exportRecords'], skip: ['encoding'], notes: PAGE },
   ProduceOptions: { of: ['produce'], skip: ['body'] },
   QuotaEntity: { of: ['setQuotas'], skip: ['quotas'] },
-  RecordQuery: { of: ['records'], skip: ['encoding'], notes: { filter: 'An example is `value.total > 10`.' } },
+  RecordQuery: {
+    of: ['records'],
+    skip: ['encoding', 'logical'],
+    notes: { filter: 'An example is `value.total > 10`.' },
+  },
   ResetOptions: { of: ['reset'], notes: { deleteTopics: 'Emptying them is safe for connected consumers.' } },
   Seek: {
     of: ['seekGroup'],

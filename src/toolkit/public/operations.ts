@@ -123,7 +123,7 @@ export const DEFINITIONS = {
     command: 'topics trim',
   }),
   records: define('GET /topics/{topic}/records')<
-    RecordsOptions & { topic: string; encoding?: RecordEncoding },
+    RecordsOptions & { topic: string; encoding?: RecordEncoding; logical?: boolean },
     RecordData[]
   >({
     summary: 'Read or wait for records',

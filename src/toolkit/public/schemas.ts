@@ -138,6 +138,9 @@ export interface DecodedFields {
   /** The decoded key as JSON text, in which every number has its exact digits. */
   readonly decodedKeyJson?: string;
   readonly decodedValueJson?: string;
+  /** With `logical`, the same text with Avro's logical types written out, if that differs. */
+  readonly logicalKeyJson?: string;
+  readonly logicalValueJson?: string;
   /** The reason why a key that seems to name a schema could not be decoded. */
   readonly keyError?: string;
   readonly valueError?: string;

@@ -1,9 +1,9 @@
 /**
  * The values of a programming language that JSON has no type for. As plain strings they would fit the wrong fields and
- * branches. Bytes and times travel as objects, so an encoder must test for them before it tests for a Map.
+ * branches. Bytes and times travel as objects, so an encoder must use `isObject` in place of a test for a Map.
  */
 import { isUtf8 } from 'node:buffer';
-import { type Json, JsonNumber } from '../json/exact-json.ts';
+import { type Json, JsonNumber, type JsonObject } from '../json/exact-json.ts';
 
 /** A floating-point number beyond 2^53, which may not be the integer that its author wrote. Integer fields refuse it. */
 export class RoundedNumber extends JsonNumber {
@@ -17,6 +17,9 @@ export class RoundedNumber extends JsonNumber {
     return /^-?\d{15}0*$/.test(this.text);
   }
 }
+
+/** A number of a decimal type, for which a union prefers a decimal to a floating-point number. */
+export class NativeDecimal extends JsonNumber {}
 
 export class NativeBytes extends Map<string, Json> {
   readonly bytes: Buffer;
@@ -32,9 +35,29 @@ export class NativeBytes extends Map<string, Json> {
   }
 }
 
-export const NOT_UTF8 = 'must be a string, but its bytes are not UTF-8';
+/** A string takes its text, and any other type its 16 bytes. */
+export class NativeUuid extends NativeBytes {
+  readonly #text: string;
 
-/** Avro's time types take the ISO 8601 text. Other types take `plain`, which is text or a number of milliseconds. */
+  constructor(text: string) {
+    super(Buffer.from(text.replaceAll('-', ''), 'hex'));
+    this.#text = text;
+  }
+
+  override get utf8(): string {
+    return this.#text;
+  }
+}
+
+export const UUID = /^[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}$/i;
+export const NOT_UTF8 = 'must be a string, but its bytes are not UTF-8';
+export const NANOS_PER_DAY = 86_400_000_000_000n;
+
+/** Java puts a sign on each part, and JavaScript before the whole. */
+const DURATION = /^(-?)P(?:(#)Y)?(?:(#)M)?(?:(#)W)?(?:(#)D)?(?:T(?:(#)H)?(?:(#)M)?(?:(#)(?:\.(\d{1,9}))?S)?)?$/;
+const DURATION_PARTS = new RegExp(DURATION.source.replaceAll('#', '-?\\d{1,19}'));
+
+/** A date, a time or a duration. The types for those take the ISO 8601 text, and other types take `plain`. */
 export class NativeTime extends Map<string, Json> {
   readonly iso: string;
   readonly plain: string | JsonNumber;
@@ -44,6 +67,30 @@ export class NativeTime extends Map<string, Json> {
     this.iso = iso;
     this.plain = plain;
   }
+
+  /** Returns null unless this is a duration. */
+  get duration(): { months: bigint; days: bigint; nanos: bigint } | null {
+    const parts = DURATION_PARTS.exec(this.iso);
+    if (parts === null) return null;
+    const sign = parts[1] === '-' ? -1n : 1n;
+    const part = (index: number): bigint => sign * BigInt(parts[index] ?? 0);
+    const ofSeconds = sign * BigInt(`${parts[8] ?? 0}${(parts[9] ?? '').padEnd(9, '0')}`);
+    return {
+      months: 12n * part(2) + part(3),
+      days: 7n * part(4) + part(5),
+      nanos: (60n * part(6) + part(7)) * 60_000_000_000n + ofSeconds,
+    };
+  }
+
+  /** Returns null unless this is a duration without months, which differ in length. */
+  get totalNanos(): bigint | null {
+    const { duration } = this;
+    return duration?.months === 0n ? duration.days * NANOS_PER_DAY + duration.nanos : null;
+  }
+}
+
+export function isObject(value: Json): value is JsonObject {
+  return value instanceof Map && !(value instanceof NativeBytes || value instanceof NativeTime);
 }
 
 export function isNonFinite(text: string): boolean {

@@ -92,6 +92,8 @@ export interface EncodedValue {
 export interface DecodedValue {
   /** JSON text, which `encode` accepts. */
   readonly json: string;
+  /** With the option `logical`, the text in which Avro's logical types are written out. It is absent if it would be equal. */
+  readonly logicalJson?: string;
   /** The full name of the Protobuf message. */
   readonly message?: string;
 }
@@ -103,6 +105,7 @@ export interface DecodeOptions {
   readonly findMessage?: MessageFinder | undefined;
   /** Writes Avro's dates and times as ISO 8601 text. This is for display, because a union may encode the text as a string. */
   readonly formatTimes?: boolean;
+  readonly logical?: boolean | undefined;
   /** Leaves out the fields that a Protobuf schema does not declare, as Kafka's console consumers do. */
   readonly omitsUnknownFields?: boolean;
 }

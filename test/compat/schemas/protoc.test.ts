@@ -1,6 +1,3 @@
-// Compares descriptors, verdicts and records with protoc and Protobuf's Python library.
-import { readFileSync } from 'node:fs';
-import { join } from 'node:path';
 import { create, createFileRegistry, fromBinary, type Registry, toBinary, toJson } from '@bufbuild/protobuf';
 import {
   type DescriptorProto,
@@ -14,7 +11,6 @@ import type { ParsedSchema } from '../../../src/toolkit/schema-formats/parsed-sc
 import { builtInImport } from '../../../src/toolkit/schema-formats/protobuf/built-in-imports.ts';
 import { printProto } from '../../../src/toolkit/schema-formats/protobuf/print-proto.ts';
 import { SeededRandom } from '../../fuzz/seeded-random.ts';
-import { runOrThrow } from '../../support/processes.ts';
 import {
   encoded,
   INVALID,
@@ -26,16 +22,8 @@ import {
   parsedOrProblem,
   proto,
 } from '../../support/protobuf.ts';
-import { cached, firstMissing, suiteTitle, type Toolchain, toolsOf } from '../../support/toolchain.ts';
-
-interface Result {
-  readonly error?: string;
-  /** A FileDescriptorSet in base64, whose last file is the compiled one. */
-  readonly descriptors: string;
-  readonly text: string;
-  readonly bytes: string;
-  readonly isEqual: boolean;
-}
+import { suiteTitle } from '../../support/toolchain.ts';
+import { oracle, protoc, type Result } from './protoc.ts';
 
 const pathsIn = (folder: string, names: string) => names.split(' ').map((name) => `${folder}/${name}.proto`);
 const BUILT_IN = [
@@ -51,28 +39,6 @@ const PUBLISHED = [
   ...pathsIn('google/rpc', 'status error_details context/attribute_context'),
   'google/cloud/location/locations.proto',
 ];
-
-async function prepareProtoc(): Promise<Toolchain<{ python: string }>> {
-  const what = await firstMissing([
-    { what: 'python3-venv', command: 'python3', args: ['-c', 'import venv, ensurepip'] },
-  ]);
-  if (what !== null) return { kind: 'missing', what };
-  const requirements = join(import.meta.dirname, 'protoc-requirements.txt');
-  const path = await cached('protoc', [readFileSync(requirements, 'utf8')], async (folder) => {
-    await runOrThrow('python3', ['-m', 'venv', folder]);
-    await runOrThrow(join(folder, 'bin', 'pip'), ['install', '-q', '--no-deps', '--no-compile', '-r', requirements], {
-      timeoutMs: 300_000,
-    });
-  });
-  return { kind: 'ready', tools: { python: join(path, 'bin', 'python') } };
-}
-
-const protoc = await prepareProtoc();
-
-async function oracle(cases: readonly object[]): Promise<Result[]> {
-  const script = join(import.meta.dirname, 'protoc_oracle.py');
-  return JSON.parse(await runOrThrow(toolsOf(protoc).python, [script], { input: JSON.stringify(cases) }));
-}
 
 const setOf = ({ descriptors }: Result) => fromBinary(FileDescriptorSetSchema, Buffer.from(descriptors, 'base64'));
 const serializedOf = (result: Result) =>

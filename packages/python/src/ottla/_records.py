@@ -27,7 +27,7 @@ class _RecordValue(TypedDict):
 class NewRecord(_RecordValue, total=False):
     """A record to write. Strings, bytes and None are written as they are, and anything else as JSON.
 
-    If the topic has a schema, such a key or value is encoded instead, and may contain bytes, Decimals and UUIDs.
+    If the topic has a schema, such a key or value is encoded instead, and may contain bytes, times, Decimals and UUIDs.
     """
 
     key: object

@@ -72,7 +72,7 @@ export class RecordMatcher {
     const filter = this.#filter;
     if (filter === undefined) return true;
     if (typeof filter === 'function') {
-      const decoded = this.#decodes ? yield* this.#decoder.steps(record) : null;
+      const decoded = this.#decodes ? yield* this.#decoder.testedSteps(record) : null;
       return passes(filter, { ...record, ...decoded }, this.counts);
     }
     const variables = yield* filter.loader.load(record);

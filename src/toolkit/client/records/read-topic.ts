@@ -218,14 +218,14 @@ async function decodedRecords(
     const records: RecordData[] = [];
     let excess: DecodedFields | null = null;
     for (const record of collection.records()) {
-      let decoded = yield* decoder.steps(record);
+      let decoded = yield* decoder.testedSteps(record);
       try {
         if (excess === null) collection.addDecodedText(record.topic, decodedLength(decoded));
       } catch (error) {
         if (query.decode === true) throw error;
         excess = { valueError: errorMessage(error) };
       }
-      if (excess !== null) decoded = decoded.valueSchema === undefined ? {} : excess;
+      if (excess !== null) decoded = (decoded.valueSchema ?? decoded.valueError) === undefined ? {} : excess;
       session.onResultBytes?.(collection.memoryBytes);
       records.push(Object.assign(record, decoded));
       yield;

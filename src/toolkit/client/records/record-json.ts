@@ -73,7 +73,7 @@ const NAMES = {
   key: { base64: 'keyBase64', decoded: 'decodedKey', decodedJson: 'decodedKeyJson', schema: 'keySchema' },
   value: { base64: 'valueBase64', decoded: 'decodedValue', decodedJson: 'decodedValueJson', schema: 'valueSchema' },
 } as const;
-const DECODED_FIELD = /^((key|value)(Schema|Error)|decoded(Key|Value)(Json)?|decodedHeaders)$/;
+const DECODED_FIELD = /^((key|value)(Schema|Error)|decoded(Key|Value)(Json)?|logical(Key|Value)Json|decodedHeaders)$/;
 const EXAMPLE = '{"key":"a","value":{"total":12}}';
 const NULL = Buffer.from('null');
 

@@ -47,6 +47,11 @@ function* writeDecoded(field: 'key' | 'value', record: RecordData, output: JsonO
   if (isFixed) yield* writeString(json, output);
   // The payload of a JSON schema may be formatted, but a record must stay on one line.
   else yield* writeText(/[\r\n]/.test(json) ? yield* withoutWhitespace(Buffer.from(json)) : json, output);
+
+  const logicalName = field === 'key' ? 'logicalKeyJson' : 'logicalValueJson';
+  if (!isFixed || record[logicalName] === undefined) return;
+  output.text += `,"${logicalName}":`;
+  yield* writeString(record[logicalName], output);
 }
 
 /** The parser finds the same bytes and the same `Input` in the result. */

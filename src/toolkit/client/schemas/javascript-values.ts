@@ -4,14 +4,24 @@
  *
  *     {"$ottlaBytes":"AP8="}                     bytes in base64
  *     {"$ottlaNumber":"9007199254740992"}        a number that may have been rounded, or NaN, an infinity or -0
- *     {"$ottlaTime":"2025-01-31T09:30:00Z"}      a time, or with milliseconds for its plain form, ["…",1738315800000]
+ *     {"$ottlaDecimal":12.50}                    a number of a decimal type
+ *     {"$ottlaUuid":"123e4567-…"}                a UUID
+ *     {"$ottlaTime":"2025-01-31T09:30:00Z"}      a date, a time or a duration, or with its plain form, ["PT1.5S",1500]
  */
 import { errorMessage } from '../../../base/error-text.ts';
 import { quoted } from '../../../base/phrases.ts';
 import { type Json, JsonNumber, type JsonObject } from '../../json/exact-json.ts';
 import { TestkitError } from '../../public/errors.ts';
 import type { SchemaType } from '../../public/schemas.ts';
-import { isNonFinite, NativeBytes, NativeTime, RoundedNumber } from '../../schema-formats/native-values.ts';
+import {
+  isNonFinite,
+  NativeBytes,
+  NativeDecimal,
+  NativeTime,
+  NativeUuid,
+  RoundedNumber,
+  UUID,
+} from '../../schema-formats/native-values.ts';
 import { DEPTH_MAX, ValueError } from '../../schema-formats/parsed-schema.ts';
 
 export const TAG_PREFIX = '$ottla';
@@ -68,9 +78,12 @@ function nativeValue(type: SchemaType, tagged: JsonObject, path: Path): Json {
     if (/[^\w+/-]/.test(base64.replace(/==?$/, ''))) throw unwritable(path, `a ${BYTES_TAG} with invalid base64`);
     return type === 'JSON' ? base64 : new NativeBytes(Buffer.from(base64, 'base64'));
   }
+  const [decimal, uuid] = [tagged.get('$ottlaDecimal'), tagged.get('$ottlaUuid')];
+  if (decimal instanceof JsonNumber) return new NativeDecimal(decimal.text);
+  if (typeof uuid === 'string') return type !== 'JSON' && UUID.test(uuid) ? new NativeUuid(uuid) : uuid;
   const [iso, plain] = Array.isArray(time) ? time : [time, time];
   if (typeof iso !== 'string' || !(typeof plain === 'string' || plain instanceof JsonNumber)) return null;
-  return type === 'AVRO' ? new NativeTime(iso, plain) : plain;
+  return type === 'JSON' ? plain : new NativeTime(iso, plain);
 }
 
 type Path = (string | number)[];
@@ -116,7 +129,11 @@ function objectText(given: object, path: Path, isTagged: boolean): string {
   if (/^(String|Number|Boolean|BigInt)$/.test(tag)) return textOf(given.valueOf(), path, isTagged);
 
   const value: unknown = 'toJSON' in given && typeof given.toJSON === 'function' ? given.toJSON() : given;
-  if (tag === 'Date' && isTagged && typeof value === 'string') return JSON.stringify({ [TIME_TAG]: value });
+  if ((tag === 'Date' || tag.startsWith('Temporal.')) && isTagged && typeof value === 'string') {
+    // The text of a ZonedDateTime has a rounded offset. A zone or a calendar follows in brackets.
+    const iso = tag === 'Temporal.ZonedDateTime' ? String((given as { toInstant(): unknown }).toInstant()) : value;
+    return JSON.stringify({ [TIME_TAG]: [iso.replace(/\[.*/, ''), value] });
+  }
   if (typeof value !== 'object' || value === null) return textOf(value, path, isTagged);
 
   const inner = (key: string | number, item: unknown): string => {
@@ -164,5 +181,5 @@ function unwritable(path: Path, what: string, schema = 'schema'): ValueError {
     if (typeof key === 'number') return `[${key}]`;
     return /^\w{1,50}$/.test(key) ? `.${key}` : `[${quoted(key)}]`;
   });
-  return new ValueError(parts.join(''), `is ${what}, which no ${schema} can encode`);
+  return new ValueError(parts.join(''), `is ${what}, which no ${schema} can encode; convert it first`);
 }

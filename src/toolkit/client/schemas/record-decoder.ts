@@ -34,6 +34,7 @@ export interface LineSchema extends RecordSchema {
 interface Decoded {
   readonly schema?: LineSchema;
   readonly json?: string;
+  readonly logicalJson?: string | undefined;
   readonly error?: string;
 }
 
@@ -45,7 +46,7 @@ export class RecordDecoder {
   readonly #schemas: RecordSchemas;
   readonly #budget: SliceBudget;
   readonly #session: MappingSession;
-  readonly #given: PlainSchemas;
+  readonly #given: PlainSchemas & Pick<DecodeOptions, 'logical'>;
   readonly #mappings = new Map<string, PlainSchemas>();
   readonly #fieldsNeedingIds = new Map<string, readonly RecordField[]>();
   #messages: RegisteredMessages | undefined;
@@ -54,7 +55,7 @@ export class RecordDecoder {
   #lookup: Promise<void> | null = null;
 
   /** The given schemas take precedence over a topic's mapping, which takes precedence over what a record names. */
-  constructor(session: MappingSession, given: PlainSchemas = {}) {
+  constructor(session: MappingSession, given: PlainSchemas & Pick<DecodeOptions, 'logical'> = {}) {
     this.#session = session;
     this.#given = given;
     this.#schemas = new RecordSchemas(session);
@@ -88,29 +89,41 @@ export class RecordDecoder {
     const key = record.key === null ? null : yield* this.#decode('key', record.key, record, options);
     if (key?.schema !== undefined) fields.keySchema = key.schema;
     if (key?.json !== undefined) fields.decodedKeyJson = key.json;
+    if (key?.logicalJson !== undefined) fields.logicalKeyJson = key.logicalJson;
     if (key?.error !== undefined) fields.keyError = key.error;
     const value = record.value === null ? null : yield* this.#decode('value', record.value, record, options);
     if (value?.schema !== undefined) fields.valueSchema = value.schema;
     if (value?.json !== undefined) fields.decodedValueJson = value.json;
+    if (value?.logicalJson !== undefined) fields.logicalValueJson = value.logicalJson;
     if (value?.error !== undefined) fields.valueError = value.error;
     return fields;
   }
 
   /** Like `steps`, for a person, who also needs to see data that lacks an id although the topic has a subject. */
   *shownSteps(record: RecordContent, formatTimes = false): Steps<DecodedFields> {
+    return yield* this.#withMissingIds(record, yield* this.steps(record, formatTimes, true), false);
+  }
+
+  /** Like `steps`, for a test, which must not pass on plain JSON where consumers expect Avro or Protobuf. */
+  *testedSteps(record: RecordContent): Steps<DecodedFields> {
+    return yield* this.#withMissingIds(record, yield* this.steps(record), true);
+  }
+
+  *#withMissingIds(record: RecordContent, decoded: DecodedFields, isTested: boolean): Steps<DecodedFields> {
     const { topic, rawHeaders } = record;
-    let fields = yield* this.steps(record, formatTimes, true);
+    let fields = decoded;
     for (const field of isInternalTopic(topic) ? [] : (['key', 'value'] as const)) {
       if (fields[`${field}Schema`] !== undefined || !lacksSchemaId(field, record[field], rawHeaders)) continue;
       while (!this.#fieldsNeedingIds.has(topic)) {
         this.#startLookup(async () => {
-          this.#fieldsNeedingIds.set(topic, await fieldsNeedingIds(this.#session, topic));
+          this.#fieldsNeedingIds.set(topic, await fieldsNeedingIds(this.#session, topic, { skipsJson: isTested }));
         });
         yield;
       }
       if (!this.#fieldsNeedingIds.get(topic)!.includes(field)) continue;
-      const error = `It has no schema id, although the subject ${quoted(`${topic}-${field}`)} exists.`;
-      fields = { [`${field}Error`]: error, ...fields };
+      const problem = `It has no schema id, although the subject ${quoted(`${topic}-${field}`)} exists.`;
+      const remedy = `Write it with a registry's serializer, map the topic with ottla.${field}.schema, or read the stored data, as text() does.`;
+      fields = { [`${field}Error`]: isTested ? `${problem} ${remedy}` : problem, ...fields };
     }
     return fields;
   }
@@ -172,7 +185,7 @@ export class RecordDecoder {
       }
       try {
         const findMessage = (fullName: string): ParsedSchema | undefined => this.#findMessage(found.subject, fullName);
-        const result = decoded(field, framed, found, { formatTimes, findMessage });
+        const result = decoded(field, framed, found, { formatTimes, findMessage, logical: this.#given.logical });
         const name = namesRecords ? found.parsed.recordName : undefined;
         return name === undefined ? result : { ...result, schema: { ...result.schema!, name } };
       } catch (error) {
@@ -186,8 +199,10 @@ export class RecordDecoder {
 }
 
 /** The length of the text that decoding has added to a record. */
-export function decodedLength({ decodedKeyJson, decodedValueJson, keyError, valueError }: DecodedFields): number {
-  return ((decodedKeyJson ?? keyError)?.length ?? 0) + ((decodedValueJson ?? valueError)?.length ?? 0);
+export function decodedLength(fields: DecodedFields): number {
+  const { decodedKeyJson, decodedValueJson, keyError, valueError, logicalKeyJson = '', logicalValueJson = '' } = fields;
+  const logicalLength = logicalKeyJson.length + logicalValueJson.length;
+  return ((decodedKeyJson ?? keyError)?.length ?? 0) + ((decodedValueJson ?? valueError)?.length ?? 0) + logicalLength;
 }
 
 function plainPayload(field: RecordField, payload: Buffer, schemas: PlainSchemas): Payload | null {
@@ -205,8 +220,8 @@ function decoded(
   const idIn = typeof messagePath === 'string' ? 'none' : 'header';
   const schema: RecordSchema = messagePath === undefined ? { id, type } : { id, type, idIn };
   try {
-    const { json, message } = parsed.decode(payload, messagePath, options);
-    return { schema: message === undefined ? schema : { ...schema, message }, json };
+    const { json, logicalJson, message } = parsed.decode(payload, messagePath, options);
+    return { schema: message === undefined ? schema : { ...schema, message }, json, logicalJson };
   } catch (error) {
     if (!(error instanceof ValueError || error instanceof SchemaError)) throw error;
     const reason = `The ${field} cannot be decoded with schema ${id}: ${problemOf(field, error)}`;

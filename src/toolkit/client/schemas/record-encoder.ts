@@ -24,9 +24,8 @@ import { jsonForNamed, jsonForTopic } from './input-to-encode.ts';
 import { TAG_PREFIX, untagged } from './javascript-values.ts';
 import { problemOf, REASON_LENGTH_MAX } from './record-decoder.ts';
 import { afterLookups } from './registered-messages.ts';
-import { RegistryApi } from './registry-api.ts';
 import { refuseEncryption } from './registry-entries.ts';
-import { carriedId, ID_HEADERS, type RecordField } from './schema-ids.ts';
+import { carriedId, ID_HEADERS, mayCarryId, type RecordField } from './schema-ids.ts';
 import type { MappingSession } from './topic-mapping.ts';
 
 /** One key or value is parsed and encoded without a pause, and a parsed value takes far more memory than its text. */
@@ -59,7 +58,7 @@ export class RecordEncoder {
     this.#topic = topic;
     this.#schemas = schemas;
     this.#writer = writer;
-    this.#foreignIds = new ForeignIds(new RegistryApi(session), topic);
+    this.#foreignIds = new ForeignIds(session, topic);
   }
 
   static async create(
@@ -75,8 +74,14 @@ export class RecordEncoder {
     return this.#schemas.find((schema) => schema.field === field);
   }
 
-  mayAffect({ keyInput, valueInput }: EncodedRecord): boolean {
-    return this.#schemas.length > 0 || (keyInput?.needsSchema ?? valueInput?.needsSchema) !== undefined;
+  mayAffect(record: EncodedRecord): boolean {
+    if (this.#schemas.length > 0 || (this.#checksIds(record) && mayCarryId(record))) return true;
+    return (record.keyInput?.needsSchema ?? record.valueInput?.needsSchema) !== undefined;
+  }
+
+  #checksIds({ origin }: EncodedRecord): boolean {
+    const { checksIds } = this.#writer;
+    return checksIds === undefined ? origin !== undefined : checksIds === 'all';
   }
 
   /**
@@ -121,9 +126,10 @@ export class RecordEncoder {
       throw invalid(`${problem} Only a schema can encode it, and none applies to topic ${quoted(this.#topic)}.`);
     }
 
-    const { checksIds = record.origin === undefined ? 'none' : 'all', idRemedy = ID_REMEDY } = this.#writer;
-    if (checksIds === 'none' || this.schemaOf(field)?.isMapped !== false) return;
-    const problem = this.#foreignIds.problem(record, field);
+    const { fields, idRemedy = ID_REMEDY } = this.#writer;
+    const schema = this.schemaOf(field);
+    if (!this.#checksIds(record) || !fields.includes(field) || schema?.isMapped === true) return;
+    const problem = this.#foreignIds.problem(record, field, schema !== undefined);
     if (problem !== null) throw invalid(`${place}${problem} ${idRemedy}`);
   }
 

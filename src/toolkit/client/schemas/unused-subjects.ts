@@ -3,6 +3,8 @@ import { unlessAborted } from '../../../base/abortable-waits.ts';
 import { quoted } from '../../../base/phrases.ts';
 import { TestkitError } from '../../public/errors.ts';
 import type { RecordData } from '../../public/records.ts';
+import { RegistryApi } from './registry-api.ts';
+import { latestSchema } from './registry-entries.ts';
 import { framedPayload, type RecordField } from './schema-ids.ts';
 import { type MappingSession, topicMapping } from './topic-mapping.ts';
 import { fieldsWithSubject } from './topic-subjects.ts';
@@ -29,14 +31,27 @@ export async function unusedSubjectNotes(
     );
 }
 
-/** The result is only for a remark, so a failed lookup gives no field. */
-export async function fieldsNeedingIds(session: MappingSession, topic: string): Promise<RecordField[]> {
+/** Returns the fields that have a subject and no mapping. A failed lookup gives none, so that records stay readable. */
+export async function fieldsNeedingIds(
+  session: MappingSession,
+  topic: string,
+  { skipsJson = false } = {},
+): Promise<RecordField[]> {
+  const lookUp = async (): Promise<RecordField[]> => {
+    const found = await fieldsWithSubject(session, topic);
+    const mapping = found.length === 0 ? {} : await topicMapping(session, topic);
+    const fields: RecordField[] = [];
+    for (const field of found.filter((each) => mapping[`${each}Schema`] === undefined)) {
+      const isSkipped =
+        skipsJson && (await latestSchema(new RegistryApi(session), `${topic}-${field}`)).type === 'JSON';
+      if (!isSkipped) fields.push(field);
+    }
+    return fields;
+  };
   const expired = new AbortController();
   const timeout = session.timer.schedule(LOOKUP_TIMEOUT_MS, () => expired.abort());
   try {
-    const found = await unlessAborted(fieldsWithSubject(session, topic), expired.signal);
-    const mapping = found.length === 0 ? {} : await topicMapping(session, topic);
-    return found.filter((field) => mapping[`${field}Schema`] === undefined);
+    return await unlessAborted(lookUp(), expired.signal);
   } catch (error) {
     if (error instanceof TestkitError || expired.signal.aborted) return [];
     throw error;

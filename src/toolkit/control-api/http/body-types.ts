@@ -16,7 +16,9 @@ export interface ErrorBody {
 }
 
 /** A record whose key and value are each text as a string, a JSON document as itself, or null. */
-export interface RecordBody extends RecordPosition, Omit<DecodedFields, 'decodedKeyJson' | 'decodedValueJson'> {
+export interface RecordBody
+  extends RecordPosition,
+    Omit<DecodedFields, 'decodedKeyJson' | 'decodedValueJson' | 'logicalKeyJson' | 'logicalValueJson'> {
   key?: unknown;
   /** Replaces `key` if the bytes are not UTF-8. */
   keyBase64?: string;

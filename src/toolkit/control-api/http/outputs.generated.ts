@@ -387,6 +387,11 @@ export const TYPES = {
         description: 'The decoded key as JSON text, in which every number has its exact digits.',
       },
       decodedValueJson: { type: 'string' },
+      logicalKeyJson: {
+        type: 'string',
+        description: "With `logical`, the same text with Avro's logical types written out, if that differs.",
+      },
+      logicalValueJson: { type: 'string' },
       keyError: {
         type: 'string',
         description: 'The reason why a key that seems to name a schema could not be decoded.',

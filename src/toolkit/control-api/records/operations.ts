@@ -66,6 +66,10 @@ export const recordOperations = {
           'Defaults to read_committed, which omits the records of aborted and open transactions.',
         ),
         encoding: encodingField(),
+        logical: optional(
+          v.boolean('must be true or false'),
+          "With base64, adds logicalKeyJson and logicalValueJson, which have Avro's times and durations as text.",
+        ),
         decode: optional(
           v.boolean('must be true or false'),
           'Decodes by schema ids and mappings, and the records of internal topics. By default this ends at the limit of a result, with true the call fails there, and false turns it off.',

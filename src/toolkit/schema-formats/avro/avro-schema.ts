@@ -115,7 +115,7 @@ class AvroSchema implements ParsedSchema {
   }
 
   decode(bytes: Buffer, _messagePath?: Buffer | string, options?: DecodeOptions): DecodedValue {
-    return { json: decodeValue(this.#root, bytes, options?.formatTimes) };
+    return decodeValue(this.#root, bytes, options);
   }
 
   #allReferences(): Set<AvroSchema> {

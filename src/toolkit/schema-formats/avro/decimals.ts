@@ -1,6 +1,10 @@
 /** Exact conversions between decimal digits, integers and the bytes of Avro's decimal logical type. */
-import type { Decimal, Properties } from './avro-types.ts';
+import { DIGITS_MAX, parseDecimal, scaledText, twosComplement } from '../decimal-numbers.ts';
+import type { AvroType, Decimal, Properties } from './avro-types.ts';
+import { BinaryReader } from './binary-reader.ts';
+import { BinaryWriter } from './binary-writer.ts';
 import { int32Of } from './java-json.ts';
+import { Mismatch } from './mismatch.ts';
 
 /** Converting digits takes more than linear time, so a decimal with a higher precision is treated as plain bytes. */
 const PRECISION_MAX = 1000;
@@ -43,4 +47,33 @@ export function decimalText(bytes: Buffer, start: number, end: number, scale: nu
   const sign = unscaled.startsWith('-') ? '-' : '';
   const digits = unscaled.slice(sign.length).padStart(scale + 1, '0');
   return `${sign}${digits.slice(0, -scale)}.${digits.slice(-scale)}`;
+}
+
+export function isBigDecimal(type: AvroType): boolean {
+  return type.kind === 'bytes' && type.properties.get('logicalType') === 'big-decimal';
+}
+
+/** A big-decimal holds its unscaled value as Avro's bytes, and then its scale. Returns null if the text is no number. */
+export function bigDecimalBytes(text: string): Buffer | null {
+  const parsed = parseDecimal(text);
+  if (parsed === null) return null;
+  const [out, unscaled] = [new BinaryWriter(), twosComplement(parsed.unscaled, null)];
+  out.long(unscaled.length);
+  out.fixed(unscaled, unscaled.length);
+  out.long(parsed.scale);
+  return out.written();
+}
+
+/** Returns null if the bytes hold no big-decimal, or one that is over the limits. */
+export function bigDecimalText(bytes: Buffer): string | null {
+  const input = new BinaryReader(bytes);
+  try {
+    const start = input.skip(input.size());
+    const [end, scale] = [input.position, input.int()];
+    if (end > DECIMAL_BYTES_MAX || Math.abs(scale) > DIGITS_MAX) return null;
+    return scaledText(BigInt(decimalText(bytes, start, end, 0)), scale);
+  } catch (error) {
+    if (error instanceof Mismatch) return null;
+    throw error;
+  }
 }

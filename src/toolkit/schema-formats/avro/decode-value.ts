@@ -1,20 +1,21 @@
 /** Decodes Avro's binary encoding straight to JSON text, which keeps every digit and builds no objects. */
 import { counted } from '../../../base/phrases.ts';
 import { parseExactJson } from '../../json/exact-json.ts';
-import { DECODED_LENGTH_MAX, DEPTH_MAX, ValueError } from '../parsed-schema.ts';
+import { scaledText } from '../decimal-numbers.ts';
+import { DECODED_LENGTH_MAX, DEPTH_MAX, type DecodedValue, type DecodeOptions, ValueError } from '../parsed-schema.ts';
 import {
   type AvroType,
   branchName,
-  type Decimal,
+  type FixedType,
   type PrimitiveType,
   type RecordType,
   type UnionType,
 } from './avro-types.ts';
 import { BinaryReader, damaged } from './binary-reader.ts';
-import { DECIMAL_BYTES_MAX, decimalText } from './decimals.ts';
+import { bigDecimalText, DECIMAL_BYTES_MAX, decimalText, isBigDecimal } from './decimals.ts';
 import { Encoder } from './encode-value.ts';
 import { Mismatch } from './mismatch.ts';
-import { timeTextOf, timeTypeOf } from './time-types.ts';
+import { isDurationType, timeTextOf, timeTypeOf } from './time-types.ts';
 import { type Shape, UnionPlan } from './union-plan.ts';
 
 /** Nulls and empty records take no bytes, so a few bytes could otherwise stand for millions of values. */
@@ -25,20 +26,29 @@ const TRIAL_WORK_BASE = 10_000;
 const TRIAL_WORK_PER_BYTE = 32;
 const TRIAL_WORK_MAX = 2_000_000;
 
+/** `times` formats dates and times. `logical` also formats durations and big-decimals, and unwraps the scalars of unions. */
+type Formatting = 'none' | 'times' | 'logical';
+
 /**
- * A formatted time keeps its number until the end, so that unions get the same wrappers as without formatting. The two
- * forms are delimited by tabs, which occur nowhere else in the text.
+ * A formatted value keeps its plain form until the end, so that unions get the same wrappers as without formatting. The
+ * two forms are delimited by tabs, which occur nowhere else in the text.
  */
-const BOTH_TIME_FORMS = /\t([^\t]+)\t([^\t]+)\t/g;
-const BOTH_TIME_FORMS_LENGTH_MAX = 64;
+const BOTH_FORMS = /\t([^\t]+)\t([^\t]+)\t/g;
+const BOTH_FORMS_LENGTH_MAX = 64;
+const bothForms = (plain: string, formatted: string): string => `\t${plain}\t${formatted}\t`;
 
 /** Holds the JSON text before each field's value, such as `,"total":`. */
 let labelsByRecord: WeakMap<RecordType, readonly string[]> | undefined;
 
-export function decodeValue(type: AvroType, bytes: Buffer, formatsTimes = false): string {
+export function decodeValue(type: AvroType, bytes: Buffer, options: DecodeOptions = {}): DecodedValue {
+  const formatting = options.logical ? 'logical' : options.formatTimes ? 'times' : 'none';
   try {
-    const json = new Decoder(bytes, formatsTimes).document(type);
-    return formatsTimes ? json.replace(BOTH_TIME_FORMS, '$2') : json;
+    const json = new Decoder(bytes, formatting).document(type);
+    if (formatting === 'none' || !json.includes('\t')) return { json };
+    const formatted = json.replace(BOTH_FORMS, '$2');
+    return formatting === 'times'
+      ? { json: formatted }
+      : { json: json.replace(BOTH_FORMS, '$1'), logicalJson: formatted };
   } catch (error) {
     throw error instanceof Mismatch ? error.toError() : error;
   }
@@ -46,15 +56,15 @@ export function decodeValue(type: AvroType, bytes: Buffer, formatsTimes = false)
 
 class Decoder {
   readonly #in: BinaryReader;
-  readonly #formatsTimes: boolean;
+  readonly #formatting: Formatting;
   #valuesLeft: number;
   /** The length of the text so far. A part is counted when it is made, so that nested parts are counted once. */
   #length = 0;
   #trialWorkLeft: number;
   #encoder: Encoder | undefined;
 
-  constructor(bytes: Buffer, formatsTimes: boolean) {
-    this.#formatsTimes = formatsTimes;
+  constructor(bytes: Buffer, formatting: Formatting) {
+    this.#formatting = formatting;
     this.#in = new BinaryReader(bytes);
     this.#valuesLeft = VALUES_BASE + VALUES_PER_BYTE * bytes.length;
     this.#trialWorkLeft = Math.min(TRIAL_WORK_BASE + TRIAL_WORK_PER_BYTE * bytes.length, TRIAL_WORK_MAX);
@@ -63,7 +73,7 @@ class Decoder {
   document(type: AvroType): string {
     const { length } = this.#in.bytes;
     // The serializers write top-level bytes without their length.
-    const json = type.kind === 'bytes' ? this.#bytes(length, type.decimal) : this.#value(type, 0);
+    const json = type.kind === 'bytes' ? this.#bytes(length, type) : this.#value(type, 0);
     const rest = length - this.#in.position;
     if (rest > 0) throw new ValueError('', `is followed by ${counted(rest, 'byte')} that the schema does not describe`);
     return json;
@@ -106,16 +116,16 @@ class Decoder {
       case 'map':
         return this.#items(type.element, type.kind === 'map', deeper(depth));
       case 'bytes':
-        return this.#bytes(input.size(), type.decimal);
+        return this.#bytes(input.size(), type);
       case 'fixed':
-        return this.#bytes(type.size, type.decimal);
+        return this.#bytes(type.size, type);
     }
   }
 
   #integer(type: PrimitiveType, value: number | bigint): string {
-    const time = this.#formatsTimes ? timeTypeOf(type) : null;
+    const time = this.#formatting === 'none' ? null : timeTypeOf(type);
     const text = time && timeTextOf(BigInt(value), time);
-    return this.#counted(text === null ? String(value) : `\t${value}\t"${text}"\t`);
+    return this.#counted(text === null ? String(value) : bothForms(String(value), `"${text}"`));
   }
 
   #counted(text: string): string {
@@ -129,9 +139,14 @@ class Decoder {
     return this.#counted(this.#in.quoted(size, encoding));
   }
 
-  #bytes(size: number, decimal: Decimal | null): string {
-    if (decimal === null) return this.#text(size, 'latin1');
-    const start = this.#in.skip(size);
+  #bytes(size: number, type: PrimitiveType | FixedType): string {
+    const [{ decimal }, start] = [type, this.#in.position];
+    if (decimal === null) {
+      const json = this.#text(size, 'latin1');
+      const text = this.#formatting === 'logical' && logicalText(type, this.#in.bytes.subarray(start, start + size));
+      return text ? bothForms(json, `"${text}"`) : json;
+    }
+    this.#in.skip(size);
     if (size > DECIMAL_BYTES_MAX) throw damaged(`is a decimal of more than ${DECIMAL_BYTES_MAX} bytes`);
     return this.#counted(`"${decimalText(this.#in.bytes, start, start + size, decimal.scale)}"`);
   }
@@ -173,7 +188,7 @@ class Decoder {
     const branch = union.branches[index];
     if (branch === undefined)
       throw damaged(`has the index ${index}, but the last branch of the union is ${union.branches.length - 1}`);
-    // A union has at most one branch of each of these kinds, and no other kind accepts their values.
+    // A union has at most one branch of each of these kinds, and it is the first candidate for their values.
     if (branch.kind === 'null' || branch.kind === 'boolean' || branch.kind === 'array')
       return this.#value(branch, depth);
     const plan = UnionPlan.of(union);
@@ -191,7 +206,9 @@ class Decoder {
       deeper(depth);
     }
     if (this.#encodesBack(union, index, json)) return json;
-    return this.#counted(`{${JSON.stringify(branchName(branch))}:`) + json + this.#counted('}');
+    const wrapped = this.#counted(`{${JSON.stringify(branchName(branch))}:`) + json + this.#counted('}');
+    if (this.#formatting !== 'logical' || branch.kind === 'record' || branch.kind === 'map') return wrapped;
+    return bothForms(wrapped.replace(BOTH_FORMS, '$1'), json.replace(BOTH_FORMS, '$2'));
   }
 
   /** Looks ahead for a map whose first block has one key, which is the name of a branch. */
@@ -209,8 +226,8 @@ class Decoder {
 
   /** A wrapper is always correct, so this returns false once the trials have used up their work. */
   #encodesBack(union: UnionType, index: number, text: string): boolean {
-    const mayFit = text.length <= BOTH_TIME_FORMS_LENGTH_MAX * this.#trialWorkLeft;
-    const json = this.#formatsTimes && mayFit ? text.replace(BOTH_TIME_FORMS, '$1') : text;
+    const mayFit = text.length <= BOTH_FORMS_LENGTH_MAX * this.#trialWorkLeft;
+    const json = this.#formatting !== 'none' && mayFit ? text.replace(BOTH_FORMS, '$1') : text;
     if (json.length > this.#trialWorkLeft) return false;
     this.#encoder ??= new Encoder(this.#trialWorkLeft);
     this.#trialWorkLeft -= json.length;
@@ -222,6 +239,13 @@ class Decoder {
       return false;
     }
   }
+}
+
+/** A duration gets Protobuf's form, which has no months. */
+function logicalText(type: AvroType, bytes: Buffer): string | null {
+  if (isBigDecimal(type)) return bigDecimalText(bytes);
+  if (!isDurationType(type) || bytes.readUInt32LE(0) > 0) return null;
+  return `${scaledText(BigInt(bytes.readUInt32LE(4)) * 86_400_000n + BigInt(bytes.readUInt32LE(8)), 3)}s`;
 }
 
 function deeper(depth: number): number {

@@ -2,6 +2,7 @@
 import { closestName } from '../../../base/closest-name.ts';
 import { abbreviatedList, counted, quoted, shortened } from '../../../base/phrases.ts';
 import { type Json, JsonNumber } from '../../json/exact-json.ts';
+import { twosComplement } from '../decimal-numbers.ts';
 import {
   isNonFinite,
   LOST_DIGITS,
@@ -10,21 +11,19 @@ import {
   NativeTime,
   NOT_UTF8,
   RoundedNumber,
+  UUID,
 } from '../native-values.ts';
-import { twosComplement } from '../twos-complement.ts';
 import type { Decimal, EnumType, FixedType, PrimitiveType } from './avro-types.ts';
 import type { BinaryWriter } from './binary-writer.ts';
-import { DECIMAL_BYTES_MAX, decimalText, unscaledOf } from './decimals.ts';
+import { bigDecimalBytes, DECIMAL_BYTES_MAX, decimalText, isBigDecimal, unscaledOf } from './decimals.ts';
 import { expectation, Mismatch, shown, wrongShape } from './mismatch.ts';
-import { timeTypeOf, timeValueOf } from './time-types.ts';
+import { isDurationType, timeFormOf, timeTypeOf, timeValueOf } from './time-types.ts';
 
 export type ScalarType = PrimitiveType | EnumType | FixedType;
 
-const UUID = /^[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}$/i;
-
 /** `isDefault` says that the value comes from the schema, where logical types have the form of their underlying type. */
 export function encodeScalar(out: BinaryWriter, type: ScalarType, value: Json, isDefault: boolean): Mismatch | null {
-  if (value instanceof NativeTime) return encodeScalar(out, type, timeFormOf(type, value), isDefault);
+  if (value instanceof NativeTime) return encodeTime(out, type, value);
   if (value instanceof NativeBytes && type.kind === 'string') {
     const { utf8 } = value;
     return utf8 === null ? new Mismatch(() => NOT_UTF8) : encodeScalar(out, type, utf8, isDefault);
@@ -63,10 +62,23 @@ export function encodeScalar(out: BinaryWriter, type: ScalarType, value: Json, i
   }
 }
 
-/** A number of milliseconds suits a time type only if that is its unit. */
-function timeFormOf(type: ScalarType, { iso, plain }: NativeTime): Json {
+function encodeTime(out: BinaryWriter, type: ScalarType, value: NativeTime): Mismatch | null {
+  if (isDurationType(type)) return encodeDuration(out, value);
   const time = type.kind === 'int' || type.kind === 'long' ? timeTypeOf(type) : null;
-  return time === null || time.places === 3 ? plain : iso;
+  const mismatch = encodeScalar(out, type, time === null ? value.plain : timeFormOf(value, time), false);
+  return mismatch !== null && time === null && typeof value.plain === 'string' ? wrongShape(type, value) : mismatch;
+}
+
+function encodeDuration(out: BinaryWriter, { duration, iso }: NativeTime): Mismatch | null {
+  const parts = duration === null ? [] : [duration.months, duration.days, duration.nanos / 1_000_000n];
+  if (duration === null || parts.some((part) => BigInt.asUintN(32, part) !== part)) {
+    const expected = 'a duration whose months, days and milliseconds are each from 0 to 4294967295';
+    return new Mismatch(() => `must be ${expected}, not ${quoted(iso)}`);
+  }
+  const bytes = Buffer.alloc(12);
+  for (const [index, part] of parts.entries()) bytes.writeUInt32LE(Number(part), 4 * index);
+  out.fixed(bytes, bytes.length);
+  return null;
 }
 
 export function encodeString(out: BinaryWriter, text: string): Mismatch | null {
@@ -142,6 +154,8 @@ export function bytesOf(type: PrimitiveType | FixedType, value: Json, isDefault:
     if (typeof value !== 'string' && !(value instanceof JsonNumber)) return wrongShape(type, value);
     return decimalBytes(type.decimal, value, size);
   }
+  const converted = isDefault ? null : convertedBytes(type, value);
+  if (converted !== null) return converted;
   if (typeof value !== 'string') return wrongShape(type, value);
   const isUuid = size === 16 && type.properties.get('logicalType') === 'uuid';
   if (isUuid && UUID.test(value)) {
@@ -155,6 +169,19 @@ export function bytesOf(type: PrimitiveType | FixedType, value: Json, isDefault:
     return new Mismatch(() => `must be ${expectation(type)}, but has ${counted(value.length, 'character')}`);
   }
   return Buffer.from(value, 'latin1');
+}
+
+/** Returns null unless the value is a number for a big-decimal, or a Go array of bytes, which JSON has as a list. */
+function convertedBytes(type: PrimitiveType | FixedType, value: Json): Buffer | Mismatch | null {
+  if (type.kind === 'fixed') {
+    if (!Array.isArray(value) || value.length !== type.size) return null;
+    const numbers = value.map((item) => (item instanceof JsonNumber ? Number(item.text) : -1));
+    return numbers.every((number) => number === (number & 0xff)) ? Buffer.from(numbers) : null;
+  }
+  if (!isBigDecimal(type)) return null;
+  if (value instanceof RoundedNumber && !value.isRound) return new Mismatch(() => value.problem);
+  const text = value instanceof JsonNumber ? value.text : value;
+  return typeof text === 'string' ? bigDecimalBytes(text) : null;
 }
 
 /** The bytes of a decimal are its unscaled value, which must fit the precision. */

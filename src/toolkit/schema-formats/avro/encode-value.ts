@@ -1,13 +1,13 @@
 /** Encodes a JSON value in Avro's binary encoding. */
 import { quoted } from '../../../base/phrases.ts';
 import { type Json, JsonNumber, type JsonObject } from '../../json/exact-json.ts';
-import { NativeBytes } from '../native-values.ts';
+import { isObject, NativeBytes } from '../native-values.ts';
 import { DEPTH_MAX, ValueError } from '../parsed-schema.ts';
 import { type AvroType, branchName, type Field, type RecordType, type UnionType } from './avro-types.ts';
 import { BinaryWriter } from './binary-writer.ts';
 import { bytesOf, encodeScalar, encodeString, suggestion } from './encode-scalars.ts';
 import { Mismatch, wrongShape } from './mismatch.ts';
-import { shapeOf, UnionPlan } from './union-plan.ts';
+import { UnionPlan } from './union-plan.ts';
 
 /** Unions and defaults can make the work far larger than the value, so it is limited in proportion to the value. */
 const STEPS_BASE = 100_000;
@@ -38,10 +38,6 @@ function lengthOf(value: Json): number {
   if (value instanceof NativeBytes) return value.bytes.length;
   const text = value instanceof JsonNumber ? value.text : value;
   return typeof text === 'string' ? text.length : 0;
-}
-
-function isObject(value: Json): value is JsonObject {
-  return value instanceof Map && shapeOf(value) === 'object';
 }
 
 function tooDeep(): ValueError {
@@ -164,7 +160,7 @@ export class Encoder {
 
   #choose(union: UnionType, value: Json, depth: number): Choice | Mismatch {
     const plan = UnionPlan.of(union);
-    const candidates = plan.candidates[shapeOf(value)];
+    const candidates = plan.candidatesOf(value);
     let wrapperMismatch: Mismatch | null = null;
     if (value instanceof Map && value.size === 1 && !this.#isInDefault) {
       const [name, inner] = [...value][0]!;

@@ -49,5 +49,5 @@ export function avroExample(root: AvroType): string | undefined {
   };
 
   const payload = payloadOf(root, []);
-  return payload === undefined ? undefined : decodeValue(root, Buffer.from(payload, 'latin1'));
+  return payload === undefined ? undefined : decodeValue(root, Buffer.from(payload, 'latin1')).json;
 }

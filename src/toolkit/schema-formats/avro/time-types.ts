@@ -1,5 +1,7 @@
 /** Converts between ISO 8601 text and the numbers of Avro's logical types for dates and times. */
-import type { PrimitiveType } from './avro-types.ts';
+import { type Json, JsonNumber } from '../../json/exact-json.ts';
+import { NANOS_PER_DAY, type NativeTime } from '../native-values.ts';
+import type { AvroType, PrimitiveType } from './avro-types.ts';
 
 export interface TimeType {
   readonly form: 'date' | 'time' | 'timestamp' | 'local-timestamp';
@@ -8,7 +10,7 @@ export interface TimeType {
 }
 
 export const TIME_EXAMPLES = {
-  date: 'a date such as "2025-01-31"',
+  date: 'a date such as "2025-01-31" or "2025-01-31T00:00:00Z"',
   time: 'a time such as "09:30:00"',
   timestamp: 'a timestamp with an offset, such as "2025-01-31T09:30:00Z"',
   'local-timestamp': 'a timestamp without an offset, such as "2025-01-31T09:30:00"',
@@ -24,6 +26,19 @@ export function timeTypeOf({ kind, properties }: PrimitiveType): TimeType | null
   const [, local, unit] = /^(local-)?timestamp-(millis|micros|nanos)$/.exec(name) ?? [];
   if (unit === undefined) return null;
   return { form: local ? 'local-timestamp' : 'timestamp', places: unit === 'millis' ? 3 : unit === 'micros' ? 6 : 9 };
+}
+
+export function isDurationType(type: AvroType): boolean {
+  return type.kind === 'fixed' && type.size === 12 && type.properties.get('logicalType') === 'duration';
+}
+
+/** Returns the text or the number that a language's value has for this type. */
+export function timeFormOf({ iso, plain, totalNanos }: NativeTime, { form, places }: TimeType): Json {
+  // Go has no type for a time of day, so a duration since midnight stands for one.
+  if (form === 'time' && totalNanos !== null && totalNanos >= 0n && totalNanos < NANOS_PER_DAY)
+    return new JsonNumber(String(totalNanos / 10n ** BigInt(9 - places)));
+  const isEpochMs = plain instanceof JsonNumber && iso.endsWith('Z');
+  return isEpochMs && places === 3 && form !== 'time' ? plain : iso;
 }
 
 /** Returns null unless the text has the type's form and names a real date and time. */

@@ -4,23 +4,31 @@
  * value exact come first.
  */
 import { type Json, JsonNumber } from '../../json/exact-json.ts';
-import { NativeBytes, NativeTime } from '../native-values.ts';
+import { NativeBytes, NativeDecimal, NativeTime, NativeUuid } from '../native-values.ts';
 import { type AvroType, branchName, isNamed, type RecordType, type UnionType } from './avro-types.ts';
+import { isBigDecimal } from './decimals.ts';
 import { isIntegerLiteral } from './java-json.ts';
-import { timeTypeOf } from './time-types.ts';
+import { isDurationType, timeTypeOf } from './time-types.ts';
 
 export type Shape = 'null' | 'boolean' | 'integer' | 'fraction' | 'string' | 'array' | 'object' | 'bytes' | 'time';
 
 /** Bounds the fields that are compared to prove that a record needs no wrapper. */
 const COMPARED_FIELDS_MAX = 2000;
 
-export function shapeOf(value: Json): Shape {
+function shapeOf(value: Json): Shape {
   if (value === null) return 'null';
-  if (value instanceof NativeBytes) return 'bytes';
+  if (value instanceof NativeBytes) return value instanceof NativeUuid ? 'string' : 'bytes';
   if (value instanceof NativeTime) return 'time';
   if (value instanceof JsonNumber) return isIntegerLiteral(value) ? 'integer' : 'fraction';
   if (typeof value === 'object') return Array.isArray(value) ? 'array' : 'object';
   return typeof value === 'string' ? 'string' : 'boolean';
+}
+
+/** Matches the logical types that stand for the value's own type in its language. */
+function ownLogicalTypes(value: Json): RegExp | null {
+  if (value instanceof NativeDecimal) return /^(big-)?decimal$/;
+  if (value instanceof NativeUuid) return /^uuid$/;
+  return value instanceof NativeTime ? /^(timestamp-|duration$)/ : null;
 }
 
 /** Returns the shapes that a type accepts. A lower rank is tried first. */
@@ -36,10 +44,17 @@ function ranksOf(type: AvroType): Partial<Record<Shape, number>> {
     case 'double':
       return { integer: 1, fraction: 1, string: 2, time: 2 };
     case 'float':
-      return { integer: 3, fraction: 3, string: 2 };
+      return { integer: 3, fraction: 3, string: 2, time: 3 };
     case 'bytes':
     case 'fixed':
-      return type.decimal === null ? { string: 3, bytes: 0 } : { integer: 2, fraction: 2, string: 1, bytes: 1 };
+      if (type.decimal !== null) return { integer: 2, fraction: 2, string: 1, bytes: 1 };
+      return {
+        string: 3,
+        bytes: 0,
+        ...(type.kind === 'fixed' && { array: 1 }),
+        ...(isDurationType(type) && { time: 0 }),
+        ...(isBigDecimal(type) && { integer: 5, fraction: 5 }),
+      };
     case 'string':
       return { string: 0, bytes: 2, time: 1 };
     case 'enum':
@@ -95,6 +110,17 @@ export class UnionPlan {
     }
     for (const [name, index] of simpleNames)
       if (index !== null && !this.wrappers.has(name)) this.wrappers.set(name, index);
+  }
+
+  candidatesOf(value: Json): readonly number[] {
+    const candidates = this.candidates[shapeOf(value)];
+    const own = candidates.length > 1 ? ownLogicalTypes(value) : null;
+    if (own === null) return candidates;
+    const isOwn = (index: number): boolean => {
+      const branch = this.#branches[index]!;
+      return 'properties' in branch && own.test(String(branch.properties.get('logicalType')));
+    };
+    return candidates.toSorted((a, b) => Number(isOwn(b)) - Number(isOwn(a)));
   }
 
   /** Returns true if the names of its fields prove that a complete value of this record fits no earlier candidate. */

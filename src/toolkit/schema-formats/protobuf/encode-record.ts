@@ -3,7 +3,7 @@ import type { BinaryWriter } from '@bufbuild/protobuf/wire';
 import { closestName } from '../../../base/closest-name.ts';
 import { quoted, shortened } from '../../../base/phrases.ts';
 import type { Json, JsonObject } from '../../json/exact-json.ts';
-import { NativeBytes } from '../native-values.ts';
+import { isObject } from '../native-values.ts';
 import { ValueError } from '../parsed-schema.ts';
 import { BYTES_MEMBER, bytesInValue } from './any-bytes.ts';
 import type { Catalog } from './catalog.ts';
@@ -53,8 +53,7 @@ class Encoder {
     checkDepth(depth);
     const form = jsonFormOf(type);
     const object = form === null || form === 'any' ? value : objectOfForm(form, type, value);
-    if (!(object instanceof Map) || object instanceof NativeBytes)
-      throw mismatch(`an object (${type.fullName})`, value);
+    if (!isObject(object)) throw mismatch(`an object (${type.fullName})`, value);
     if (form === 'any') {
       this.#any(type, object, depth);
       return;
@@ -179,7 +178,7 @@ class Encoder {
   #field(field: Field, value: Json, depth: number): void {
     const map = mapOf(field);
     if (map !== null) {
-      if (!(value instanceof Map) || value instanceof NativeBytes) throw mismatch('an object (a map)', value);
+      if (!isObject(value)) throw mismatch('an object (a map)', value);
       for (const [name, item] of value) {
         try {
           writeMessage(this.#writer, field, () => {

@@ -6,6 +6,7 @@ import {
   LOST_DIGITS,
   losesDigitsAsDouble,
   NativeBytes,
+  NativeTime,
   NOT_UTF8,
   RoundedNumber,
 } from '../native-values.ts';
@@ -23,6 +24,7 @@ export function mismatch(expected: string, value: Json): ValueError {
   if (typeof value === 'string') actual = quoted(value);
   else if (value instanceof JsonNumber) actual = shortened(value.text, 40);
   else if (value instanceof NativeBytes) actual = 'bytes';
+  else if (value instanceof NativeTime) actual = `the time ${quoted(value.iso)}`;
   else if (value instanceof Map) actual = 'an object';
   else actual = Array.isArray(value) ? 'an array' : `${value}`;
   return new ValueError('', `must be ${expected}, not ${actual}`);
@@ -44,6 +46,8 @@ export function scalarJson(type: Scalar | EnumType, value: WireValue): string {
 
 /** Throws a ValueError. */
 export function scalarOfJson(type: Scalar | EnumType, value: Json): WireValue {
+  // The text of a date is also valid base64.
+  if (value instanceof NativeTime && type !== 'bytes') return scalarOfJson(type, value.plain);
   if (typeof type !== 'string') return enumNumber(type, value);
   switch (type) {
     case 'bool':

@@ -1,8 +1,6 @@
 /** Exact conversions between numbers and their text. */
+import { parseDecimal } from '../decimal-numbers.ts';
 import type { Scalar } from './proto-file.ts';
-
-/** The limit on the digits of a number, and on the scale of a decimal. Conversions of a bigint are not linear. */
-export const DIGITS_MAX = 1000;
 
 export type IntegerType = Exclude<Scalar, 'double' | 'float' | 'bool' | 'string' | 'bytes'>;
 
@@ -17,22 +15,6 @@ export function fittedInteger(type: IntegerType, value: bigint): number | bigint
   const [min, max] = rangeOf(type);
   if (value < min || value > max) return null;
   return type.endsWith('32') ? Number(value) : value;
-}
-
-/** The value is `unscaled` × 10^-`scale`. Returns null if the text is not a number or is over the limits. */
-export function parseDecimal(text: string): { unscaled: bigint; scale: number } | null {
-  const [, whole, fraction = '', exponent = '0'] = /^(-?\d+)(?:\.(\d+))?(?:[eE]([+-]?\d+))?$/.exec(text) ?? [];
-  const scale = fraction.length - Number(exponent);
-  if (whole === undefined || whole.length + fraction.length > DIGITS_MAX + 2 || Math.abs(scale) > DIGITS_MAX)
-    return null;
-  return { unscaled: BigInt(whole + fraction), scale };
-}
-
-/** A negative scale becomes an exponent, so that the text has the same digits and scale when it is parsed. */
-export function decimalText(unscaled: bigint, scale: number): string {
-  if (scale <= 0) return scale === 0 ? `${unscaled}` : `${unscaled}E+${-scale}`;
-  const digits = `${unscaled < 0n ? -unscaled : unscaled}`.padStart(scale + 1, '0');
-  return `${unscaled < 0n ? '-' : ''}${digits.slice(0, -scale)}.${digits.slice(-scale)}`;
 }
 
 /** Also accepts forms such as `1e3` and `5.0`. */

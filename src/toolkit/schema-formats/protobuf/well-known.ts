@@ -1,11 +1,10 @@
 /** The messages that have a JSON form of their own: Protobuf's well-known types, and Confluent's decimal. */
 import { type Json, JsonNumber, type JsonObject } from '../../json/exact-json.ts';
-import { NativeBytes, RoundedNumber } from '../native-values.ts';
+import { DIGITS_MAX, parseDecimal, scaledText, twosComplement } from '../decimal-numbers.ts';
+import { isObject, NativeBytes, NativeTime, RoundedNumber } from '../native-values.ts';
 import { ValueError } from '../parsed-schema.ts';
-import { twosComplement } from '../twos-complement.ts';
 import { mismatch, numberText } from './json-scalars.ts';
 import { type MessageType, mapOf, typeNameOf } from './linked-file.ts';
-import { DIGITS_MAX, decimalText, parseDecimal } from './numbers.ts';
 import { defaultJsonName } from './proto-file.ts';
 import { bufferOf, type WireValue } from './wire-fields.ts';
 
@@ -78,7 +77,7 @@ export function stringOfMessage(form: StringForm, valuesOf: (number: number) => 
   if (form === 'decimal') {
     const bytes = bufferOf((valuesOf(1).at(-1) as Uint8Array | undefined) ?? new Uint8Array(0));
     if (bytes.length > DECIMAL_BYTES_MAX || Math.abs(numberOf(3)) > DIGITS_MAX) return null;
-    return decimalText(BigInt.asIntN(bytes.length * 8, BigInt(`0x0${bytes.toString('hex')}`)), numberOf(3));
+    return scaledText(BigInt.asIntN(bytes.length * 8, BigInt(`0x0${bytes.toString('hex')}`)), numberOf(3));
   }
   const [seconds, nanos] = [numberOf(1), numberOf(2)];
   if (Math.abs(nanos) >= 1e9) return null;
@@ -97,19 +96,21 @@ export function objectOfForm(form: Exclude<JsonForm, 'any'>, type: MessageType, 
     new Map(values.map((item, index) => [type.fields.get(first + index)!.key, item]));
   if (form === 'wrapper') return object([value]);
   if (form === 'value') return object([value], kindNumber(value));
-  if (value instanceof Map) return value;
+  if (isObject(value)) return value;
   return object({ timestamp, duration, mask, decimal }[form](value));
 }
 
 function kindNumber(value: Json): number {
   if (value === null) return 1;
+  if (value instanceof NativeTime) return kindNumber(value.plain);
   if (value instanceof JsonNumber) return 2;
   if (typeof value === 'string' || value instanceof NativeBytes) return 3;
   if (typeof value === 'boolean') return 4;
   return value instanceof Map ? 5 : 6;
 }
 
-function timestamp(value: Json): Json[] {
+function timestamp(given: Json): Json[] {
+  const value = given instanceof NativeTime ? given.iso : given;
   const pattern = /^(\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d)(?:\.(\d{1,9}))?(Z|[+-]\d\d:\d\d)$/;
   const [, time, fraction = '', zone] = pattern.exec(numberText(value).toUpperCase()) ?? [];
   const seconds = Date.parse(`${time}${zone}`) / 1000;
@@ -124,7 +125,9 @@ function timestamp(value: Json): Json[] {
 }
 
 function duration(value: Json): Json[] {
-  const [, sign, seconds, fraction = ''] = /^(-?)(\d{1,12})(?:\.(\d{1,9}))?s$/.exec(numberText(value)) ?? [];
+  const nanos = value instanceof NativeTime ? value.totalNanos : null;
+  const text = nanos === null ? numberText(value) : `${scaledText(nanos, 9)}s`;
+  const [, sign, seconds, fraction = ''] = /^(-?)(\d{1,12})(?:\.(\d{1,9}))?s$/.exec(text) ?? [];
   if (!(Number(seconds) <= DURATION_SECONDS_MAX)) throw mismatch('a duration such as "1.5s"', value);
   return [`${sign}${seconds}`, `${sign}${fraction.padEnd(9, '0')}`];
 }

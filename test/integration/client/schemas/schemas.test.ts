@@ -184,8 +184,8 @@ describe.each(['broker', 'remote'])('the %s', (kit) => {
       1,
       expect.stringContaining(`The value cannot be decoded with schema ${id}: `),
       'The registry has no schema with the id 99999.',
-      undefined,
-      undefined,
+      expect.stringContaining('It has no schema id'),
+      expect.stringContaining('It has no schema id'),
       expect.stringContaining('The header __value_schema_id is not'),
     ]);
     expect(records[1]).toMatchObject({ value: values[1], valueSchema: { id } });

@@ -250,7 +250,7 @@ describe('ottla produce', () => {
   });
 });
 
-test('a plain record among encoded ones is marked for a person, and still read by a test', async () => {
+test('a plain record among encoded ones is marked for a person', async () => {
   const topic = await topicWith(ORDER);
   await kafka.produce(topic, [{ value: { total: 1 } }, { value: '{"total":2}' }]);
   const shown = await outputOf(cli(`consume ${topic} --until-end`, { isTerminal: true }));
@@ -262,7 +262,6 @@ test('a plain record among encoded ones is marked for a person, and still read b
     body: '{"decode":true}',
   });
   expect((await page.text()).match(/"decodeError":"It has no schema id/g)).toHaveLength(1);
-  expect((await kafka.records(topic)).map((record) => record.json())).toEqual([{ total: 1 }, { total: 2 }]);
 });
 
 test("a program's seed is encoded with a subject of the start or of the data directory", async () => {
@@ -305,4 +304,54 @@ test('an incompatible schema at a restart names the data directory and each way 
   const { message } = await started({ ...options, schemas: { 'orders-value': { schema } } }).catch((error) => error);
   for (const part of [options.dataDir, '--ephemeral', '--data-dir', 'ottla schemas compatibility orders-value NONE'])
     expect(message).toContain(part);
+});
+
+test("refuses a foreign id in the field that has no subject, if the topic's other field has one", async () => {
+  const [topic, keyed, plain] = [
+    await topicWith(ORDER),
+    await topicWith(null, { key: '"long"' }),
+    await topicWith(null),
+  ];
+  const { id } = await kafka.schema(`${topic}-value`);
+  const foreign = Buffer.of(0, 0, 0, 0, id, 14).toString('base64');
+  const line = (fields: object) => ({ input: JSON.stringify({ topic: 'staging', offset: 0, ...fields }) });
+
+  for (const value of [{ total: 1 }, null]) {
+    const { exitCode, stderr } = await cli(`produce ${topic} --json`, line({ keyBase64: foreign, value }));
+    expect([exitCode, stderr]).toEqual([
+      2,
+      expect.stringMatching(`key has the schema id ${id}.*Register .*${topic}-key`),
+    ]);
+  }
+  expect((await cli(`produce ${keyed} --json`, line({ valueBase64: foreign }))).stderr).toMatch('would misread it');
+  const response = await fetch(`${kafka.schemaRegistryUrl}/api/v1/topics/${topic}/records`, {
+    method: 'POST',
+    headers: { 'content-type': 'application/json' },
+    body: `[${line({ keyBase64: foreign, value: null }).input}]`,
+  });
+  expect(await response.text()).toMatch('would misread it');
+  expect([await kafka.records(topic), await kafka.records(keyed)]).toEqual([[], []]);
+
+  for (const target of [`${topic} --keep-schema-ids`, plain])
+    expect((await cli(`produce ${target} --json`, line({ keyBase64: foreign, value: null }))).exitCode).toBe(0);
+});
+
+test.each([ORDER, EVENTS])('json() fails for plain JSON in a topic with the subject %j', async (schema) => {
+  const topic = await topicWith(schema);
+  await kafka.produce(topic, [{ key: 'a', value: '{"total":12}' }, { value: null }]);
+  for (const broker of [kafka, remote]) {
+    const [plain, tombstone] = await broker.records(topic);
+    expect(() => plain!.json()).toThrow(/no schema id.*serializer.*ottla\.value\.schema.*text\(\)/);
+    expect([plain!.text(), plain!.keyError, tombstone!.json()]).toEqual(['{"total":12}', undefined, null]);
+    expect((await broker.records(topic, { decode: false }))[0]!.json()).toEqual({ total: 12 });
+    await expect(broker.records(topic, { filter: (record) => record.json().total === 12 })).rejects.toThrow(
+      'no schema id',
+    );
+  }
+});
+
+test('json() returns plain JSON in a topic with a JSON schema', async () => {
+  await kafka.registerSchema('documents-value', { type: 'JSON', schema: { type: 'object' } });
+  await kafka.produce('documents', [{ value: '{"total":12}' }]);
+  expect((await kafka.records('documents'))[0]!.json()).toEqual({ total: 12 });
 });

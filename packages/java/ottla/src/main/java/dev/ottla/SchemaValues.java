@@ -5,8 +5,10 @@ import java.math.BigDecimal;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.LocalTime;
-import java.time.temporal.TemporalAccessor;
+import java.time.OffsetDateTime;
+import java.time.ZonedDateTime;
+import java.time.temporal.Temporal;
+import java.time.temporal.TemporalAmount;
 import java.util.Base64;
 import java.util.Collection;
 import java.util.Date;
@@ -14,6 +16,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 
@@ -28,12 +31,12 @@ final class SchemaValues {
   private SchemaValues() {}
 
   static Object tagged(Object value) {
-    return prepared(value, true);
+    return prepared(value, true, "");
   }
 
   /** Prepares a value that is stored as JSON, in which bytes are base64. */
   static Object plain(Object value) {
-    return prepared(value, false);
+    return prepared(value, false, "");
   }
 
   static byte[] bytesOf(ByteBuffer buffer) {
@@ -42,41 +45,38 @@ final class SchemaValues {
     return bytes;
   }
 
-  private static Object prepared(Object value, boolean hasTags) {
-    if (value == null || value instanceof Boolean) {
-      return value;
-    } else if (value instanceof byte[] bytes) {
-      return hasTags ? bytes : Base64.getEncoder().encodeToString(bytes);
-    } else if (value instanceof ByteBuffer buffer) {
-      return prepared(bytesOf(buffer), hasTags);
-    } else if (value instanceof Number || value instanceof TemporalAccessor || value instanceof Duration) {
-      return hasTags ? taggedScalar(value) : value;
-    } else if (value instanceof Optional<?> optional) {
-      return prepared(optional.orElse(null), hasTags);
-    } else if (value instanceof Map<?, ?> fields) {
-      return members(fields, hasTags);
-    } else if (value instanceof Collection<?> items) {
-      return items.stream().map(item -> prepared(item, hasTags)).toList();
-    } else if (value.getClass().isArray()) {
-      return IntStream.range(0, Array.getLength(value)).mapToObj(i -> prepared(Array.get(value, i), hasTags)).toList();
-    }
-    return text(value);
+  /** {@code path} is the value's field, such as {@code .items[2]}, for an error message. */
+  private static Object prepared(Object value, boolean hasTags, String path) {
+    return switch (value) {
+      case null -> null;
+      case Boolean _ -> value;
+      case byte[] bytes -> hasTags ? bytes : Base64.getEncoder().encodeToString(bytes);
+      case ByteBuffer buffer -> prepared(bytesOf(buffer), hasTags, path);
+      case Number _, Temporal _, TemporalAmount _, UUID _ -> hasTags ? taggedScalar(value) : value;
+      case Optional<?> optional -> prepared(optional.orElse(null), hasTags, path);
+      case Map<?, ?> fields -> members(fields, hasTags, path);
+      case Collection<?> items -> prepared(items.toArray(), hasTags, path);
+      case Object array when array.getClass().isArray() -> IntStream.range(0, Array.getLength(array))
+          .mapToObj(i -> prepared(Array.get(array, i), hasTags, path + "[" + i + "]")).toList();
+      default -> text(value, path);
+    };
   }
 
   private static Object taggedScalar(Object value) {
-    if (value instanceof Double || value instanceof Float) {
-      return floating((Number) value);
-    } else if (value instanceof Instant instant) {
-      return time(List.of(instant.toString(), instant));
-    } else if (value instanceof Duration duration) {
-      boolean isTimeOfDay = !duration.isNegative() && duration.toDays() == 0;
-      return time(List.of((isTimeOfDay ? LocalTime.MIDNIGHT.plus(duration) : duration).toString(), duration));
-    }
-    return value instanceof TemporalAccessor ? time(value.toString()) : value;
+    return switch (value) {
+      case Double _, Float _ -> floating((Number) value);
+      case BigDecimal _ -> Map.of("$ottlaDecimal", value);
+      case Number _ -> value;
+      case UUID _ -> Map.of("$ottlaUuid", value);
+      // These two have the plain form of milliseconds.
+      case Instant _, Duration _ -> time(value.toString(), value);
+      case OffsetDateTime _, ZonedDateTime _ -> time(Instant.from((Temporal) value).toString(), value.toString());
+      default -> time(value.toString(), value.toString());
+    };
   }
 
-  private static Object time(Object forms) {
-    return Map.of("$ottlaTime", forms);
+  private static Object time(String iso, Object plain) {
+    return Map.of("$ottlaTime", List.of(iso, plain));
   }
 
   private static Object floating(Number value) {
@@ -88,19 +88,19 @@ final class SchemaValues {
     return mayBeRounded ? Map.of("$ottlaNumber", new BigDecimal(number).toPlainString()) : value;
   }
 
-  private static Map<String, Object> members(Map<?, ?> fields, boolean hasTags) {
+  private static Map<String, Object> members(Map<?, ?> fields, boolean hasTags, String path) {
     Map<String, Object> members = new LinkedHashMap<>();
-    fields.forEach((name, item) -> members.put(text(name), prepared(item, hasTags)));
+    fields.forEach((name, item) -> members.put(text(name, path), prepared(item, hasTags, path + "." + name)));
     if (members.size() < fields.size()) {
-      throw new IllegalArgumentException("a map in which two keys have the same text");
+      throw unwritable("a map in which two keys have the same text", path);
     }
     return members;
   }
 
-  /** A UUID or an enum is its text, but the default text of an object or a record is only a description. */
-  private static String text(Object value) {
+  /** A URI or an enum is its text, but the default text of an object or a record is only a description. */
+  private static String text(Object value, String path) {
     if (value == null) {
-      throw new IllegalArgumentException("a map with a null key");
+      throw unwritable("a map with a null key", path);
     }
     String text = value.toString();
     Class<?> type = value.getClass();
@@ -110,6 +110,10 @@ final class SchemaValues {
     if (isText || !(isDescription || type == Date.class || value instanceof Iterable)) {
       return text;
     }
-    throw new IllegalArgumentException("a " + type.getTypeName());
+    throw unwritable("a " + type.getTypeName(), path);
+  }
+
+  private static IllegalArgumentException unwritable(String what, String path) {
+    return new IllegalArgumentException(path.isEmpty() ? what : what + " at " + path);
   }
 }
