@@ -57,15 +57,26 @@ async function askJava(requests: readonly Request[]): Promise<Map<Request, Respo
   return new Map(requests.map((request, index) => [request, responses[index]!]));
 }
 
-/** Each reference may use the ones before it. Returns null if a schema is refused. */
-function parsed({ schema, references = [] }: Request): ParsedSchema | null {
+/** Each reference may use the ones before it. */
+function parsedOrError({ schema, references = [] }: Request): ParsedSchema | SchemaError {
   try {
     const earlier = references.reduce<ParsedSchema[]>((before, text) => [avroText(text, before)], []);
     return avroText(schema, earlier);
   } catch (error) {
-    if (error instanceof SchemaError) return null;
+    if (error instanceof SchemaError) return error;
     throw error;
   }
+}
+
+function parsed(request: Request): ParsedSchema | null {
+  const result = parsedOrError(request);
+  return result instanceof SchemaError ? null : result;
+}
+
+/** This rule is the registry's, and not the library's. */
+function fitsNoValue(request: Request): boolean {
+  const result = parsedOrError(request);
+  return result instanceof SchemaError && result.message.startsWith('No value fits');
 }
 
 function logicalRequest(random: SeededRandom): Request {
@@ -145,7 +156,7 @@ describe.skipIf(what !== null)(title, () => {
     const failsInReference = (request: Request): boolean =>
       request.references !== undefined && java.get(request)!.error?.endsWith('Schema fields not set yet') === true;
     expectSame(
-      texts.filter((request) => !failsInReference(request)),
+      texts.filter((request) => !failsInReference(request) && !fitsNoValue(request)),
       (request, { canonical, resolved }) => {
         const schema = parsed(request);
         return [

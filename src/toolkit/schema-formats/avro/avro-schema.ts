@@ -21,6 +21,7 @@ import { findIncompatibilities } from './compatibility.ts';
 import { decodeValue } from './decode-value.ts';
 import { encodeValue } from './encode-value.ts';
 import { avroExample } from './example.ts';
+import { requireFiniteValue } from './finite-values.ts';
 import { parseSchemaJson } from './java-json.ts';
 import { parseTypes } from './parse-types.ts';
 import { printTypes } from './print-types.ts';
@@ -50,6 +51,7 @@ class AvroSchema implements ParsedSchema {
     const table = new TypeTable();
     for (const schema of this.#allReferences()) for (const type of schema.#defined) table.add(type);
     const { root, defined, hasForwardReferences } = parseTypes(json, table, isStored);
+    if (!isStored) requireFiniteValue(root);
     this.#root = root;
     this.#defined = defined;
     // Names can nest types deeper than the JSON does. Printing finds that out now, so that `text` never throws later.

@@ -1,10 +1,10 @@
 /** The compatibility rules for two schemas that are neither unions nor combinations. */
 import { abbreviatedList, quoted } from '../../../base/phrases.ts';
-import type { JsonNumber } from '../../json/exact-json.ts';
+import { JsonNumber } from '../../json/exact-json.ts';
 import { compareNumbers, isMultiple } from './decimal.ts';
 import * as differences from './differences.ts';
 import { propertyStep, shown } from './json-values.ts';
-import { ANYTHING, acceptsAnything, type Constraints, resolved, type SchemaNode } from './schema-node.ts';
+import { ANYTHING, acceptsAnything, type Constraints, NOTHING, resolved, type SchemaNode } from './schema-node.ts';
 import { type PlainShape, shapePhrase } from './shapes.ts';
 import type { StepBudget } from './step-budget.ts';
 
@@ -26,7 +26,8 @@ export const DIFFERENCES_MAX = 20;
 export function compareConstraints({ reader, writer }: Pair<PlainShape>, context: ComparisonContext): Difference[] {
   if (reader.sort === 'anything') return [];
   if (reader.constraints.isBytes && writer.constraints.isBytes) return [];
-  if (reader.sort !== writer.sort && !(reader.sort === 'number' && writer.sort === 'integer')) {
+  const listsValues = [reader, writer].every(({ sort }) => sort === 'enum' || sort === 'const');
+  if (reader.sort !== writer.sort && !listsValues && !(reader.sort === 'number' && writer.sort === 'integer')) {
     return [differences.typeChanged({ reader: shapePhrase(reader), writer: shapePhrase(writer) })];
   }
   return new ConstraintComparison({ reader: reader.constraints, writer: writer.constraints }, context).run(reader.sort);
@@ -93,9 +94,10 @@ class ConstraintComparison {
     }
   }
 
-  #counts(noun: 'Length' | 'Items' | 'Properties'): void {
+  #counts(noun: 'Length' | 'Items' | 'Contains' | 'Properties'): void {
     for (const keyword of [`min${noun}`, `max${noun}`] as const) {
-      this.#limit(keyword, this.#reader.counts[keyword], this.#writer.counts[keyword]);
+      const implied = keyword === 'minContains' ? new JsonNumber('1') : undefined;
+      this.#limit(keyword, this.#reader.counts[keyword], this.#writer.counts[keyword] ?? implied);
     }
   }
 
@@ -117,11 +119,13 @@ class ConstraintComparison {
   #arrays(): void {
     const [reader, writer] = [this.#reader, this.#writer];
     this.#counts('Items');
+    this.#counts('Contains');
     if (reader.uniqueItems && !writer.uniqueItems) this.#narrowed('uniqueItems', 'true');
     // The schema of a list's items is never compared with that of the items after a tuple.
     const itemsOf = ({ items, subschemas }: Constraints) => items ?? subschemas.unevaluatedItems ?? ANYTHING;
     const listOf = (array: Constraints) => (array.prefixItems === undefined ? itemsOf(array) : ANYTHING);
-    const restOf = (array: Constraints) => (array.prefixItems === undefined ? ANYTHING : itemsOf(array));
+    const restOf = (array: Constraints) =>
+      array.prefixItems === undefined ? (array.idleItems ?? ANYTHING) : itemsOf(array);
     this.#rest('ITEM', '[*]', { reader: listOf(reader), writer: listOf(writer) });
     const rest = { reader: restOf(reader), writer: restOf(writer) };
     const length = Math.max(reader.prefixItems?.length ?? 0, writer.prefixItems?.length ?? 0);
@@ -143,9 +147,7 @@ class ConstraintComparison {
     this.#rest('PROPERTY', '.*', rest);
     for (const name of reader.required ?? []) {
       budget.spend(1);
-      const property = reader.properties?.get(name);
-      if (writer.required?.has(name) || property?.hasDefault) continue;
-      this.#add(differences.requiredAdded(name), propertyStep(name));
+      if (!this.#mayRequire(name, rest.writer)) this.#add(differences.requiredAdded(name), propertyStep(name));
     }
     for (const [name, names] of reader.dependentRequired ?? []) {
       budget.spend(1 + names.size);
@@ -155,6 +157,17 @@ class ConstraintComparison {
     for (const [name, schema] of reader.dependentSchemas ?? []) {
       this.#descend('', schema, writer.dependentSchemas?.get(name));
     }
+  }
+
+  #mayRequire(name: string, writerRest: SchemaNode): boolean {
+    const [property, wasRequired] = [this.#reader.properties?.get(name), this.#writer.required?.has(name) === true];
+    if (property === undefined) return wasRequired;
+    if (this.#writer.properties?.has(name)) return wasRequired || property.hasDefault === true;
+
+    // A new declaration needs a default, even if the name was required before.
+    const wasOpen = undeclaredOf(this.#writer, writerRest) === ANYTHING;
+    if (wasOpen && wasRequired && acceptsAnything(property)) return true;
+    return property.hasDefault === true && (!wasOpen || this.#context.isLenient || !acceptsAnything(property));
   }
 
   /** A schema that does not declare the property applies the patterns that match its name, or else its `rest`. */
@@ -173,7 +186,11 @@ class ConstraintComparison {
     const step = propertyStep(name);
     const other = declared.reader === undefined ? this.#reader : this.#writer;
     const covering = [...(other.patternProperties?.values() ?? [])].filter(({ pattern }) => pattern.test(name, budget));
-    if (covering.length === 0) this.#member(member, step, declared, rest);
+    const undeclared = {
+      reader: undeclaredOf(this.#reader, rest.reader),
+      writer: undeclaredOf(this.#writer, rest.writer),
+    };
+    if (covering.length === 0) this.#member(member, step, declared, undeclared);
     for (const { schema } of covering) this.#descend(step, declared.reader ?? schema, declared.writer ?? schema);
   }
 
@@ -208,6 +225,11 @@ class ConstraintComparison {
     const swapped = { reader: this.#writer.subschemas.not!, writer: this.#reader.subschemas.not! };
     if (this.#context.compare(swapped).length > 0) this.#add(differences.negationChanged());
   }
+}
+
+/** When a property comes or goes, Confluent's registry takes an object that has patterns for a closed one. */
+function undeclaredOf({ patternProperties }: Constraints, rest: SchemaNode): SchemaNode {
+  return rest === ANYTHING && patternProperties?.size ? NOTHING : rest;
 }
 
 function namesOf(...maps: (ReadonlyMap<string, unknown> | undefined)[]): Set<string> {

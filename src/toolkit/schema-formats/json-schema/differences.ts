@@ -79,7 +79,7 @@ export function requiredAdded(name: string): Difference {
     'REQUIRED_PROPERTY_ADDED',
     [
       `The new schema requires ${quoted(name)}, which old records may lack.`,
-      'Leave it out of "required", or give it a "default". One beside or behind "$ref" does not count, nor does null after draft 7.',
+      'Leave it out of "required", or give it a "default". One behind "$ref" does not count, nor does one beside it before draft 2019-09.',
     ],
     [
       `The old schema requires ${quoted(name)} and has no default for it, but the new one does not require it.`,
@@ -124,7 +124,7 @@ export function addedToOpen({ kind, phrase }: Member): Difference {
 
 /** Only the writer declares the member, and the reader allows no others than its own. */
 export function removedFromClosed({ kind, phrase }: Member): Difference {
-  const closed = `is closed with ${closingKeyword(kind)}`;
+  const closed = `is closed with ${closingKeyword(kind)}${kind === 'PROPERTY' ? ' or "patternProperties"' : ''}`;
   return difference(
     `${kind}_REMOVED_FROM_CLOSED_CONTENT_MODEL`,
     [

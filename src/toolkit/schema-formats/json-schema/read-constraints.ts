@@ -46,6 +46,8 @@ export function readConstraints({ values, single, lists, named }: Keywords): Con
   if (maximum !== undefined) constraints.maximum = maximum;
   if (prefixItems !== undefined) constraints.prefixItems = prefixItems;
   if (items !== undefined) constraints.items = items;
+  if (prefixItems === undefined && single.has('additionalItems'))
+    constraints.idleItems = single.get('additionalItems')!;
   const patterns = named.get('patternProperties');
   if (patterns !== undefined) {
     constraints.patternProperties = new Map(

@@ -125,8 +125,6 @@ class DocumentReader {
     const keywords = this.#keywords(json, resource, pointer);
     const { values } = keywords;
     if (resource.document === this.#document) addAnchors(node, values, resource);
-    const isDefaultIgnored = values.has('$ref') || (resource.draft >= 2019 && values.get('default') === null);
-    if (values.has('default') && !isDefaultIgnored) node.hasDefault = true;
     // Before draft 2019-09, the keywords beside a `$ref` have no effect.
     if (resource.draft >= 2019 || !values.has('$ref')) fill(node, keywords);
     this.#addLinks(node, values, pointer);
@@ -278,6 +276,7 @@ function addAnchors(
 }
 
 function fill(node: SchemaNode, keywords: Keywords): void {
+  if (keywords.values.has('default')) node.hasDefault = true;
   for (const keyword of ['allOf', 'anyOf', 'oneOf'] as const) {
     const list = keywords.lists.get(keyword);
     if (list !== undefined) node[keyword] = list;

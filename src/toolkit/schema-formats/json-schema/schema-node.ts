@@ -79,6 +79,8 @@ export interface Constraints {
   prefixItems?: readonly SchemaNode[];
   /** The schema of the items after `prefixItems`. */
   items?: SchemaNode;
+  /** The `additionalItems` of a list. It restricts nothing, but is compared. */
+  idleItems?: SchemaNode;
   required?: ReadonlySet<string>;
   properties?: ReadonlyMap<string, SchemaNode>;
   patternProperties?: ReadonlyMap<string, { readonly pattern: SchemaPattern; readonly schema: SchemaNode }>;

@@ -69,7 +69,7 @@ function shapeOf(node: SchemaNode): Shape {
     if (branches !== undefined)
       parts.push({
         label: `"${kind}"`,
-        content: { kind, parts: isNewerDraft(node) ? withoutRepeatedTypes(branches) : branches },
+        content: { kind, parts: withoutRepeatedTypes(branches) },
       });
   }
   const only = parts[0]?.content ?? plain(node, node.isFalse ? 'nothing' : 'anything');

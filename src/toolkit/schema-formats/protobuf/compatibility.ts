@@ -28,7 +28,8 @@ export function incompatibilities(
   options: ComparisonOptions = {},
 ): Incompatibility[] {
   const isBackward = direction === 'backward';
-  return new Comparison(isBackward ? newer : older, isBackward ? older : newer, isBackward).run(options);
+  const [reader, writer] = isBackward ? [newer, older] : [older, newer];
+  return new Comparison(comparedFile(reader), comparedFile(writer), isBackward).run(options);
 }
 
 class Comparison {
@@ -171,34 +172,53 @@ class Comparison {
     return groupOf(read) === groupOf(written) ? null : 'FIELD_SCALAR_KIND_CHANGED';
   }
 
+  /** A oneof may go as a whole, and its members may move out of it. Its name matters only if none of them remains. */
   #compareOneofs(reader: MessageType, writer: MessageType): void {
-    const oneofs = groupedBy(reader.fields.values(), ({ oneof }) => oneof);
-    oneofs.delete(null);
-    for (const written of writer.fields.values()) {
-      if (!oneofs.has(written.oneof) || reader.fields.get(written.number)?.oneof === written.oneof) continue;
+    const [read, written] = [oneofsOf(reader), oneofsOf(writer)];
+    for (const [name, members] of written) {
+      const removed = members.filter(({ number }) => !reader.fields.has(number));
+      if (removed.length === members.length && !read.has(name)) continue;
       const [problem, remedy] = this.#isBackward
-        ? [`was removed from the oneof ${written.oneof}`, 'Keep the field in the oneof, and mark it as deprecated.']
+        ? [`was removed from the oneof ${name}`, 'Keep the field in the oneof, and mark it as deprecated.']
         : [
-            `was added to the oneof ${written.oneof}, where readers with the old schema do not expect it`,
+            `was added to the oneof ${name}, where readers with the old schema do not expect it`,
             'Declare the field outside the oneof.',
           ];
-      this.#report(fieldPath(written), 'ONEOF_FIELD_REMOVED', `The field ${described(written)} ${problem}.`, remedy);
+      for (const field of removed)
+        this.#report(fieldPath(field), 'ONEOF_FIELD_REMOVED', `The field ${described(field)} ${problem}.`, remedy);
     }
-    for (const [name, fields] of oneofs) {
-      const moved = fields.filter(({ number }) => writer.fields.get(number)?.oneof === null);
-      const hasMembers = fields.some(({ number }) => typeof writer.fields.get(number)?.oneof === 'string');
-      if (moved.length === 0 || (moved.length === 1 && !hasMembers)) continue;
-      const subject = `The field${moved.length > 1 ? 's' : ''} ${abbreviatedList(moved.map(described))}`;
+
+    for (const [name, members] of read) {
+      const existing = members.flatMap(({ number }) => writer.fields.get(number) ?? []);
+      // Fields exclude each other only if they are in one oneof.
+      if (new Set(existing.map(({ oneof, number }) => oneof ?? number)).size <= 1) continue;
+      const subject = `The fields ${abbreviatedList(existing.map(described))}`;
+      const outside = existing.filter(({ oneof }) => oneof === null);
       this.#report(
         `${pathOf(reader)}.${name}`,
-        moved.length > 1 ? 'MULTIPLE_FIELDS_MOVED_TO_ONEOF' : 'FIELD_MOVED_TO_EXISTING_ONEOF',
-        `${subject} moved ${this.#isBackward ? 'into' : 'out of'} the oneof ${name}, so a record may set several of its members.`,
+        outside.length > 1 ? 'MULTIPLE_FIELDS_MOVED_TO_ONEOF' : 'FIELD_MOVED_TO_EXISTING_ONEOF',
+        `${subject} are ${this.#isBackward ? 'now' : 'no longer'} together in the oneof ${name}, so a record may set several of its members.`,
         this.#isBackward
-          ? 'Leave existing fields outside the oneof, and give its members new numbers.'
+          ? 'Leave existing fields where they were, and give new members new numbers.'
           : 'Keep the fields in the oneof.',
       );
     }
   }
+}
+
+function oneofsOf({ fields }: MessageType): Map<string | null, Field[]> {
+  const oneofs = groupedBy(fields.values(), ({ oneof }) => oneof);
+  oneofs.delete(null);
+  return oneofs;
+}
+
+/** A file that only passes on one public import is compared as that import. */
+function comparedFile(file: LinkedFile): LinkedFile {
+  const { node, declared, imports } = file;
+  const others = node.imports.filter(({ path, modifier }) => modifier === 'public' || path !== 'confluent/meta.proto');
+  const isWrapper = declared.size === 0 && node.services.length === 0 && others.length === 1;
+  const inner = isWrapper ? imports.find(({ isPublic }) => isPublic)?.file : undefined;
+  return inner !== undefined && inner.messages.length + inner.enums.length > 0 ? inner : file;
 }
 
 /** The types of one group have the same encoding. */

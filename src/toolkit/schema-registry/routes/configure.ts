@@ -4,7 +4,7 @@ import { REGISTRY_ERRORS } from '../../client/schemas/error-codes.ts';
 import { RegistryError } from '../registry-error.ts';
 import type { RegistryState } from '../registry-state.ts';
 import { notPermitted, requireValidScope, requireWritable, scopePhrase } from '../rules/write-checks.ts';
-import { readConfig, readMode } from '../store/registry-config.ts';
+import { POLICY_REMEDY, policyProblem, readConfig, readMode } from '../store/registry-config.ts';
 import { configRecords, modeRecords, type RegistryRecord, versionTombstones } from '../store/write-records.ts';
 import { bodyOf, flag, type RegistryCall, type RegistryOutcome, readFields, reply, scopeOf } from './registry-call.ts';
 
@@ -21,6 +21,9 @@ export function putConfig(call: RegistryCall): RegistryOutcome {
   requireValidScope(scope);
   const sent = readFields(REGISTRY_ERRORS.invalidConfig, () => readConfig(bodyOf(call), 'compatibility'));
   if (sent.alias) requireValidScope(sent.alias);
+  const isPairChanged = (sent.compatibilityLevel ?? sent.compatibilityPolicy) !== undefined;
+  const problem = isPairChanged ? policyProblem({ ...state.effectiveConfig(scope), ...sent }) : null;
+  if (problem !== null) throw new RegistryError(REGISTRY_ERRORS.invalidConfig, `${problem} ${POLICY_REMEDY}`);
   requireWritable(call, scope);
   const stored = state.configs.get(scope) ?? {};
   const merged = { ...stored, ...sent };

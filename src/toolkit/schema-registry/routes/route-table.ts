@@ -48,7 +48,7 @@ const PATHS: Readonly<Record<string, Readonly<Record<string, Route>>>> = {
   'contexts/*': { DELETE: ['admin', deleteContext] },
   'v1/metadata/id': { GET: ['read', getScope] },
   // This is the release of Confluent's registry whose behaviour the routes follow.
-  'v1/metadata/version': { GET: ['read', () => reply({ version: '8.3.1', commitId: 'ottla' })] },
+  'v1/metadata/version': { GET: ['read', () => reply({ version: '8.4.2', commitId: 'ottla' })] },
   // Serializers ask for the subjects that are associated with a topic, and fall back to the topic's name.
   'associations/resources/*/*': { GET: ['read', () => reply([])] },
 };

@@ -50,7 +50,8 @@ export function readCandidate(call: RegistryCall, subject: string): Candidate {
     return { ...reference, version: target.version };
   });
   const config = state.effectiveConfig(subject);
-  const normalizes = flag(call, 'normalize') || config.normalize === true;
+  const isImported = state.effectiveMode(subject) === 'IMPORT';
+  const normalizes = !isImported && (flag(call, 'normalize') || config.normalize === true);
   const source = { ...sent, references: normalizes ? normalizedReferences(references) : references };
   let loaded: LoadedSchema;
   try {

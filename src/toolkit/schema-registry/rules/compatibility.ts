@@ -4,6 +4,7 @@ import type { CompatibilityLevel } from '../../public/schemas.ts';
 import { type Direction, type Incompatibility, SchemaError } from '../../schema-formats/parsed-schema.ts';
 import type { RegistryCall } from '../routes/registry-call.ts';
 import { propertyOf } from '../store/data-contracts.ts';
+import { POLICY_REMEDY, policyProblem } from '../store/registry-config.ts';
 import type { SchemaVersion } from '../store/schema-content.ts';
 import type { Candidate } from './candidate.ts';
 import { REQUEST_WEIGHT_MAX, versionPhrase } from './schema-loader.ts';
@@ -26,7 +27,13 @@ export function findConflict(
   candidate: Candidate,
   versions: readonly SchemaVersion[],
 ): Conflict | null {
-  const { compatibilityLevel: level, compatibilityGroup: group } = call.state.effectiveConfig(candidate.subject);
+  const config = call.state.effectiveConfig(candidate.subject);
+  const { compatibilityLevel: level, compatibilityGroup: group } = config;
+  const problem = policyProblem(config);
+  if (problem !== null) {
+    const problems = [{ path: '', rule: 'UNSUPPORTED_LEVEL', problem, remedy: POLICY_REMEDY }];
+    return { level, problems, messages: [`${problem} ${POLICY_REMEDY}`] };
+  }
   if (level === 'NONE') return null;
   const groupValue = group ? propertyOf(candidate.content.metadata, group) : undefined;
   const inGroup = group
@@ -66,7 +73,7 @@ function compare(
     const { parsed } = call.loader.load(older);
     call.loader.spend(candidate.weight);
     const options = {
-      isLenient: call.state.effectiveConfig(candidate.subject).compatibilityPolicy === 'LENIENT',
+      isLenient: (call.state.effectiveConfig(candidate.subject).compatibilityPolicy ?? 'STRICT') !== 'STRICT',
       onWork: (fraction: number) => call.loader.spend(fraction * COMPARISON_WEIGHT),
     };
     return directions.flatMap((direction) =>

@@ -9,8 +9,8 @@ import { asBoolean, asOneOf, asString, definedFields, type Fields, optional } fr
  * registry passes writes to another one. Ottla has no other, so it accepts them itself.
  */
 const MODES = ['READWRITE', 'READONLY', 'READONLY_OVERRIDE', 'IMPORT', 'FORWARD'] as const;
-/** LOGICAL acts as STRICT. Confluent's registry adds the rules of Flink's and Iceberg's types to it. */
-const COMPATIBILITY_POLICIES = ['STRICT', 'LENIENT', 'LOGICAL'] as const;
+/** The logical policies act as LENIENT. Confluent's registry adds the rules of Flink's and Iceberg's types to them. */
+const COMPATIBILITY_POLICIES = ['STRICT', 'LENIENT', 'LOGICAL', 'LOGICAL_V3'] as const;
 
 export type Mode = (typeof MODES)[number];
 
@@ -50,3 +50,14 @@ export function readConfig(fields: Fields, levelField: 'compatibility' | 'compat
 export function readMode(fields: Fields): Mode {
   return asOneOf(MODES)(fields['mode'], 'mode');
 }
+
+/** Says why the policy and the level of an effective config do not go together, or returns null. */
+export function policyProblem({
+  compatibilityPolicy: policy,
+  compatibilityLevel: level = 'BACKWARD',
+}: RegistryConfig): string | null {
+  if (!policy?.startsWith('LOGICAL') || /^(BACKWARD|FULL)/.test(level)) return null;
+  return `The compatibilityPolicy ${policy} cannot be combined with the level ${level}.`;
+}
+
+export const POLICY_REMEDY = 'Choose a BACKWARD or FULL level, or the policy STRICT or LENIENT.';

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { avro, encoded, field, record, valueProblem } from '../../../support/avro.ts';
+import { avro, avroText, encoded, field, record, valueProblem } from '../../../support/avro.ts';
 
 const logical = (type: string, logicalType: string): object => ({ type, logicalType });
 const array = (items: unknown): object => ({ type: 'array', items });
@@ -135,7 +135,7 @@ describe('an Avro value', () => {
     [array(record('R', field('f'.repeat(100_000), 'null'))), 'd00f00', 'more than 16777216 characters'],
     [price, '01'.repeat(600), 'a decimal of more than 512 bytes'],
   ])('cannot be decoded from damaged or excessive bytes: %#', (schema, hex, problem) => {
-    expect(valueProblem(() => avro(schema).decode(Buffer.from(hex, 'hex')))).toContain(problem);
+    expect(valueProblem(() => avroText(JSON.stringify(schema), [], true).decode(Buffer.from(hex, 'hex')))).toContain(problem);
   });
 
   it('is decoded from several blocks, with or without their sizes', () => {

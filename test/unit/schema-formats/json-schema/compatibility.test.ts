@@ -96,7 +96,7 @@ test.each<[Source, Source, string]>([
   [{ const: 'a' }, { const: 'b' }, '$ CONST_CHANGED'],
   [{ pattern: 'a' }, { pattern: 'a|b' }, '$ PATTERN_CHANGED'],
   [{ anyOf: [integer, number] }, { anyOf: [number, string] }, '$ UNION_NARROWED'],
-  [{ const: 'a' }, { enum: ['a', 'b'] }, '$ TYPE_CHANGED'],
+  [{ enum: ['a', 'b'] }, { const: 'a' }, '$ CONST_CHANGED'],
   [{ ...string, enum: ['a'] }, { anyOf: [{ ...string, enum: ['a'] }, nothing] }, '$ UNION_KIND_CHANGED'],
   [{ exclusiveMinimum: 0 }, { minimum: 0 }, '$ MINIMUM_ADDED'],
 ])('%j may not become %j', (older, newer, finding) => {

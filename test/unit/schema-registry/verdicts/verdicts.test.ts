@@ -1,4 +1,4 @@
-// Replays the answers that Confluent Schema Registry 8.3.1 gave to the project's own questions. See README.md.
+// Replays the answers that Confluent Schema Registry 8.4.2 gives to the project's own questions. See README.md.
 import { readFileSync } from 'node:fs';
 import { gunzipSync } from 'node:zlib';
 import { expect, test } from 'vitest';
@@ -87,4 +87,41 @@ test('draft 7 checks only the definitions that are used', () => {
   const registry = new TestRegistry();
   expect(registry.code('POST /subjects/s/versions', bodyOf({ $ref: '#/definitions/a' }))).toBe(42201);
   expect(registry.ok('POST /subjects/s/versions', bodyOf({})).id).toBe(1);
+});
+
+test('a stored Avro schema that no value fits is still read, found, referred to and compared with', () => {
+  const registry = new TestRegistry();
+  const loop = (type: unknown) => ({
+    schema: JSON.stringify({ type: 'record', name: 'Loop', fields: [{ name: 'next', type }] }),
+  });
+  expect(registry.error('POST /subjects/s/versions', loop('Loop')).message).toContain('No value fits the field "next"');
+  registry.append(schemaKey('s', 1), { ...loop('Loop'), subject: 's', version: 1, id: 7, deleted: false });
+  expect(registry.ok('GET /schemas/ids/7')).toMatchObject(loop('Loop'));
+  expect(registry.ok('POST /subjects/s/versions', loop('Loop')).id).toBe(7);
+  const references = [{ name: 'Loop', subject: 's', version: 1 }];
+  registry.ok('POST /subjects/user/versions', { schema: '["null","Loop"]', references });
+  expect(registry.ok('POST /subjects/s/versions', loop(['null', 'Loop'])).version).toBe(2);
+});
+
+test.each(['LOGICAL', 'LOGICAL_V3'])('%s is lenient, and needs a level that checks backward', (compatibilityPolicy) => {
+  const registry = new TestRegistry();
+  const bodyOf = (properties: object) => ({
+    schemaType: 'JSON',
+    schema: JSON.stringify({ type: 'object', properties }),
+  });
+  registry.ok('PUT /config/s', { compatibilityPolicy });
+  registry.ok('POST /subjects/s/versions', bodyOf({}));
+  registry.ok('POST /subjects/s/versions', bodyOf({ note: { type: 'string' } }));
+
+  expect(registry.code('PUT /config/s', { compatibility: 'FORWARD' })).toBe(42203);
+  registry.ok('PUT /config', { compatibility: 'NONE' });
+  expect(registry.error('POST /subjects/s/versions', bodyOf({ a: {} })).message).toContain('cannot be combined');
+});
+
+test('an import is not normalized', () => {
+  const registry = new TestRegistry();
+  const schema = '{"type":"object","properties":{"b":{},"a":{}}}';
+  registry.ok('PUT /mode/s', { mode: 'IMPORT' });
+  registry.ok('POST /subjects/s/versions?normalize=true', { schemaType: 'JSON', schema, id: 5 });
+  expect(registry.ok('GET /schemas/ids/5').schema).toBe(schema);
 });
