@@ -45,6 +45,7 @@ const COVERED: readonly OperationName[] = [
   'listSchemas',
   'describeSchema',
   'schemaExample',
+  'topicSchemas',
   'registerSchema',
   'deleteSubject',
   'checkSchema',

@@ -85,6 +85,11 @@ func (b *Broker) SchemaExample(ctx context.Context, subject string, options Sche
 	}))
 }
 
+// TopicSchemas: Show the schemas that encode a topic's keys and values.
+func (b *Broker) TopicSchemas(ctx context.Context, topic string) (TopicSchemas, error) {
+	return fetch[TopicSchemas](ctx, b, get("topics", topic, "schemas"))
+}
+
 // CheckSchema says whether [Broker.RegisterSchema] would find the schema compatible, and if not, why.
 func (b *Broker) CheckSchema(ctx context.Context, subject string, schema NewSchema) (SchemaCheck, error) {
 	return fetch[SchemaCheck](ctx, b, post("schemas", subject, "check").withBody(schema))

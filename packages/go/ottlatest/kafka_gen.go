@@ -51,6 +51,14 @@ func (k *Kafka) SchemaExample(subject string, options SchemaExampleOptions) Sche
 	return result
 }
 
+// TopicSchemas: Show the schemas that encode a topic's keys and values.
+func (k *Kafka) TopicSchemas(topic string) TopicSchemas {
+	k.t.Helper()
+	result, err := k.broker.TopicSchemas(context.Background(), topic)
+	k.check(err)
+	return result
+}
+
 // CheckSchema says whether [Broker.RegisterSchema] would find the schema compatible, and if not, why.
 func (k *Kafka) CheckSchema(subject string, schema NewSchema) SchemaCheck {
 	k.t.Helper()

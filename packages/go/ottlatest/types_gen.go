@@ -237,6 +237,8 @@ type Content struct {
 	DecodedTruncated bool `json:"decodedTruncated"`
 	// DecodeError: With decode, the reason why a key or a value that seems to name a schema could not be decoded.
 	DecodeError string `json:"decodeError"`
+	// RecordName: With decode, the full name of the Avro record.
+	RecordName string `json:"recordName"`
 }
 
 // RecordSchema is the schema that a key or a value names.
@@ -1176,6 +1178,27 @@ type SchemaExample struct {
 type SchemaExampleOptions struct {
 	// Message is the Protobuf message. Defaults to the first one.
 	Message string
+}
+
+// TopicEncoding is the schema with which a write encodes a key or a value, unless it names another.
+type TopicEncoding struct {
+	ID int `json:"id"`
+	// Type is AVRO, PROTOBUF or JSON.
+	Type string `json:"type"`
+	// Message is the full name of the Protobuf message.
+	Message string `json:"message"`
+	// IDIn: Absent if a prefix names the schema. It can be header or none.
+	IDIn string `json:"idIn"`
+	// Schema is the subject, or the digits of the id if the topic is mapped to one.
+	Schema string `json:"schema"`
+	// Example: JSON text, or empty if no example was found.
+	Example string `json:"example"`
+}
+
+// TopicSchemas: A field is null if the topic has neither a mapping nor a subject for it.
+type TopicSchemas struct {
+	Key   *TopicEncoding `json:"key"`
+	Value *TopicEncoding `json:"value"`
 }
 
 // Finding is one reason why a consumer may get no records.

@@ -21,6 +21,8 @@ export interface Content extends ContentBytes {
   readonly decodedTruncated?: true;
   /** With `decode`, the reason why a key or a value that seems to name a schema could not be decoded. */
   readonly decodeError?: string;
+  /** With `decode`, the full name of the Avro record. */
+  readonly recordName?: string;
 }
 
 /** An offset in a partition. */

@@ -46,6 +46,7 @@ import type {
   SchemaDetails,
   SchemaExample,
   SubjectSummary,
+  TopicSchemas,
 } from './schemas.ts';
 import type {
   Acl,
@@ -196,6 +197,10 @@ export const DEFINITIONS = {
     signature: 'schemaExample(subject, options?)',
     needs: SCHEMA_READER,
     command: 'schemas example',
+  }),
+  topicSchemas: define('GET /topics/{topic}/schemas')<{ topic: string }, TopicSchemas>({
+    summary: "Show the schemas that encode a topic's keys and values",
+    needs: ['DESCRIBE TOPIC'],
   }),
   registerSchema: define('POST /schemas/{subject}')<NewSchema & { subject: string }, RegisteredSchema>({
     summary: 'Register a schema',

@@ -45,6 +45,20 @@ export interface SchemaExample {
   readonly problem: string | null;
 }
 
+/** The schema with which a write encodes a key or a value, unless it names another. */
+export interface TopicEncoding extends RecordSchema {
+  /** The subject, or the digits of the id if the topic is mapped to one. */
+  readonly schema: string;
+  /** JSON text, or null if no example was found. */
+  readonly example: string | null;
+}
+
+/** A field is null if the topic has neither a mapping nor a subject for it. */
+export interface TopicSchemas {
+  readonly key: TopicEncoding | null;
+  readonly value: TopicEncoding | null;
+}
+
 /** A subject with its latest version. */
 export interface SubjectSummary {
   readonly subject: string;

@@ -2,6 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { draftOf, NULL } from '../../../src/toolkit/console/produce/draft.ts';
 import {
   type Encoding,
+  encodingOf,
   type PartDraft,
   partDraftOf,
   produceCallOf,
@@ -132,13 +133,14 @@ describe('a produce call with a schema', () => {
     json,
   });
   const inPrefix = partDraftOf(Uint8Array.of(0, 0, 0, 0, 3, 2), { schema: { id: 3, type: 'AVRO' }, json: '1' });
-  const edited = (draft: PartDraft, changes: Partial<Encoding>) => ({
+  const edited = (draft: PartDraft, text: string): PartDraft => ({ ...draft, content: { format: 'Text', text } });
+  const chosen = (draft: PartDraft, changes: Partial<Encoding>): PartDraft => ({
     ...draft,
-    encoding: { ...draft.encoding!, ...changes },
+    choice: { ...encodingOf(draft.stored!.schema), ...changes },
   });
   const headers = ['__value_schema_id', 'trace'].map((name) => ({ name, value: draftOf(Uint8Array.of(1)) }));
-  function callOf(key: PartDraft, value: PartDraft) {
-    const { query, body } = produceCallOf({ key, value, headers, partition: null });
+  function callOf(key: PartDraft, value: PartDraft, target?) {
+    const { query, body } = produceCallOf({ key, value, headers, partition: null }, target);
     const [record] = JSON.parse(body);
     return { query: String(query), body, record, names: record.headers.map(({ name }: { name: string }) => name) };
   }
@@ -151,30 +153,34 @@ describe('a produce call with a schema', () => {
     });
   });
 
-  it('keeps the schema, the message, the place and the digits of an edited value, and drops its old header', () => {
-    expect(callOf(inPrefix, edited(inHeader, { json: '{\n "id": 9007199254740995, "a b": "\\" c" }' }))).toMatchObject({
+  it('keeps the schema, the message, the place and the text of an edited value, and drops its old header', () => {
+    const text = '{\n "id": 9007199254740995 }';
+    expect(callOf(inPrefix, edited(inHeader, text))).toMatchObject({
       query: 'valueSchema=7&valueMessage=shop.Line&schemaIdIn=header',
-      body: expect.stringContaining('"keyBase64":"AAAAAAMC","value":{"id":9007199254740995,"a b":"\\" c"},'),
+      record: { keyBase64: 'AAAAAAMC', typedValue: text },
       names: ['trace'],
     });
   });
 
   it('drops the header when the ID moves to the prefix, or the value becomes a tombstone', () => {
-    expect(callOf(inPrefix, edited(inHeader, { idIn: 'prefix' })).names).toEqual(['trace']);
-    expect(callOf(inPrefix, { ...inHeader, bytes: NULL, encoding: null }).names).toEqual(['trace']);
+    expect(callOf(inPrefix, chosen(inHeader, { idIn: 'prefix' })).names).toEqual(['trace']);
+    expect(callOf(inPrefix, { ...inHeader, content: NULL }).names).toEqual(['trace']);
   });
 
-  it.each([
-    ['3f-a', '3f-a'],
-    ['"a"', 'a'],
-    ['', null],
-  ])('takes the key %j as %j', (json, key) => {
-    expect(callOf(edited(inPrefix, { json }), inHeader).record.key).toBe(key);
+  it('leaves a field to the schema of another topic, and keeps the bytes of one for which that has none', () => {
+    expect(callOf(inPrefix, inHeader, { key: null, value: { id: 9 } })).toMatchObject({
+      query: '',
+      record: {
+        keyBase64: 'AAAAAAMC',
+        typedValue: expect.stringContaining('993'),
+        valueSchema: { message: 'shop.Line' },
+      },
+      names: ['trace'],
+    });
   });
 
   it('refuses what the call cannot express', () => {
-    expect(() => callOf(inPrefix, edited(inHeader, { json: '1,"partition":2' }))).toThrow('The value must be JSON');
-    expect(() => callOf(edited(inPrefix, { schema: '' }), inHeader)).toThrow('Choose a subject for the key');
-    expect(() => callOf(edited(inPrefix, { json: '2' }), edited(inHeader, { json: '{}' }))).toThrow('same place');
+    expect(() => callOf(chosen(inPrefix, { schema: '' }), inHeader)).toThrow('Choose a subject for the key');
+    expect(() => callOf(edited(inPrefix, '2'), edited(inHeader, '{}'))).toThrow('same place');
   });
 });

@@ -76,7 +76,7 @@ describe('a draft', () => {
   ])('sends %s unchanged', (_, bytes) => {
     const draft = draftOf(bytes);
     const header = { name: 'a', value: draft };
-    const part = { bytes: draft, encoding: null };
+    const part = { content: draft };
     const { body } = produceCallOf({ key: part, value: part, headers: [header, header], partition: 2 });
     const [{ key, value, headers, partition }] = newRecordsFromJson(body, 'body') as [EncodedRecord];
     const sent = [key, value, ...headers.map(([, content]) => content)].map((content) => content?.toString('hex'));

@@ -36,7 +36,11 @@ describe('the compatibility of Protobuf schemas', () => {
     ['oneof o { string a = 1; string b = 2; }', 'oneof o { string a = 1; }', 'ONEOF_FIELD_REMOVED'],
     ['oneof o { string a = 1; string b = 2; }', 'oneof o { string a = 1; } string b = 2;', null],
     ['oneof o { string a = 1; string b = 2; }', 'oneof renamed { string a = 1; }', 'ONEOF_FIELD_REMOVED'],
-    ['oneof o { string a = 1; } oneof p { string b = 2; }', 'oneof o { string a = 1; string b = 2; }', 'FIELD_MOVED_TO_EXISTING_ONEOF'],
+    [
+      'oneof o { string a = 1; } oneof p { string b = 2; }',
+      'oneof o { string a = 1; string b = 2; }',
+      'FIELD_MOVED_TO_EXISTING_ONEOF',
+    ],
     ['oneof o { string a = 1; string b = 2; }', 'string a = 1; string b = 2;', null],
     ['oneof o { string a = 1; }', 'oneof o { int32 a = 1; }', 'FIELD_SCALAR_KIND_CHANGED'],
     ['string a = 1;', 'oneof o { string a = 1; string b = 2; }', null],

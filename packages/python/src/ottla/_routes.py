@@ -22,6 +22,7 @@ ROUTES = {
     "registerSchema": ("POST", "/schemas/{subject}"),
     "deleteSubject": ("DELETE", "/schemas/{subject}"),
     "schemaExample": ("GET", "/schemas/{subject}/example"),
+    "topicSchemas": ("GET", "/topics/{topic}/schemas"),
     "checkSchema": ("POST", "/schemas/{subject}/check"),
     "setCompatibility": ("POST", "/schemas/{subject}/compatibility"),
     "listGroups": ("GET", "/groups"),

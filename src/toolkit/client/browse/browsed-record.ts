@@ -65,13 +65,14 @@ export function decodedSize({ key, value }: BrowsedRecord): number {
 
 function fieldOf(record: RecordData, field: 'key' | 'value', maxBytes: number): Content | null {
   const content = contentOf(record[field], maxBytes);
-  const { name: _, ...schema }: Partial<LineSchema> = record[`${field}Schema`] ?? {};
+  const { name: recordName, ...schema }: Partial<LineSchema> = record[`${field}Schema`] ?? {};
   const decodeError = record[`${field}Error`];
   const json = field === 'key' ? record.decodedKeyJson : record.decodedValueJson;
   return (
     content && {
       ...content,
       ...(schema.id === undefined ? {} : { schema: schema as RecordSchema }),
+      ...(recordName === undefined ? {} : { recordName }),
       ...(json === undefined ? {} : decodedOf(json, maxBytes)),
       ...(decodeError === undefined ? {} : { decodeError }),
     }

@@ -11,6 +11,7 @@
  *   of headers with `valueBase64`, and `transaction`, each of which is null or empty if the record has none.
  * - On input, only `value` is required. A record with an `offset` was read from a topic, so its `topic`, `partition` and
  *   `offset` describe its origin and do not decide where it is written. A record with a `transaction` is refused.
+ * - On input, `typedKey` and `typedValue` hold text as a person gives it to a command, which for a schema is JSON.
  * - Input may also be the JSON that kcat or rpk prints.
  * - A decoded record also has `valueSchema`, and either `decodedValue` or `valueError`, and the same for its key. With the
  *   encoding `base64`, it has the text of the decoded value in `decodedValueJson`.
@@ -49,6 +50,7 @@ import {
   type RecordDraft,
   STRUCTURED,
   TIMESTAMP_RULE,
+  TYPED,
 } from './encoded-record.ts';
 import { DEPTH_MAX } from './record-to-json.ts';
 
@@ -58,13 +60,14 @@ type Fields = Map<string, Buffer>;
 
 /** The limits on the headers of one record, and on those of all records in an array. */
 export const HEADERS_MAX = { record: 50_000, array: 500_000 } as const;
-/** A record has at most 18 different fields. The limit ends one that repeats them. */
+/** A record has at most 22 different fields. The limit ends one that repeats them. */
 const FIELDS_MAX = 100;
 /** No valid number or field name is longer, and an error message shows less. */
 const SHORT_BYTES_MAX = 512;
 /** A record's `valueSchema` is parsed without a pause. */
 const SCHEMA_BYTES_MAX = 64 * 1024;
 const CONTENT_FIELDS = ['key', 'value', 'headers', 'partition', 'timestamp', 'keyBase64', 'valueBase64'];
+const TYPED_FIELDS = { key: 'typedKey', value: 'typedValue' } as const;
 const ORIGIN_FIELDS = ['topic', 'offset', 'transaction'];
 const COMMON_FIELDS = [...CONTENT_FIELDS, ...ORIGIN_FIELDS];
 const PLAIN_FIELDS = new Set(COMMON_FIELDS.filter((name) => !name.endsWith('Base64')));
@@ -294,7 +297,7 @@ class RecordParser {
 
   *#given(fields: Fields, name: 'key' | 'value', decodedByKcat: readonly string[]): Steps<[Buffer | null, Input?]> {
     const bytes = yield* this.#content(fields, name);
-    const source = fields.get(name);
+    const [source, typed] = [fields.get(name), fields.get(TYPED_FIELDS[name])];
     const literal = fields.get(NAMES[name].decodedJson);
     const json = literal?.[0] === QUOTE ? yield* bytesOfLiteral(literal) : fields.get(NAMES[name].decoded);
     const names = namesIn(fields.get(NAMES[name].schema));
@@ -303,6 +306,10 @@ class RecordParser {
       names === null ? input : { ...input, ...names },
     ];
 
+    if (typed !== undefined) {
+      if (typed[0] === QUOTE && (source ?? json ?? bytes) === null) return given(TYPED, yield* bytesOfLiteral(typed));
+      throw this.#invalid(`"${TYPED_FIELDS[name]}" must be a string, and the only form of the ${name}.`);
+    }
     if (json !== undefined) {
       if (source !== undefined || fields.has(NAMES[name].base64)) return given({ form: 'decoded', json });
       const reason = fields.get(`${name}Error`);
@@ -317,7 +324,7 @@ class RecordParser {
 
   #assertKnown(fields: Fields): void {
     for (const name of fields.keys()) {
-      if (COMMON_FIELDS.includes(name)) continue;
+      if (COMMON_FIELDS.includes(name) || name === TYPED_FIELDS.key || name === TYPED_FIELDS.value) continue;
       // A "valueSchema" that is no object is a misplaced option.
       if (DECODED_FIELD.test(name) && !(name.endsWith('Schema') && isScalar(fields.get(name)!))) continue;
       const advice = hasValue(fields) ? '' : ` Put the record's data in "value", as in ${EXAMPLE}.`;

@@ -15,6 +15,8 @@ import { type MappingSession, topicMapping } from './topic-mapping.ts';
 import { fieldsWithSubject } from './topic-subjects.ts';
 
 export interface FieldSchema extends TopicSchema {
+  /** The subject or the id by which it was found. */
+  readonly wanted: string | number;
   readonly stored: StoredSchema;
   /** Such as `schema 5 of subject "orders-value"`. */
   readonly name: string;
@@ -105,7 +107,7 @@ async function schemaOf(
 ): Promise<FieldSchema> {
   const [named, mapped] = [options[`${field}Schema`], mapping[`${field}Schema`]];
   const wanted = named ?? mapped ?? `${lookup.topic}-${field}`;
-  const idIn = idPlace({ isNamed: named !== undefined, hasMapping: mapped !== undefined }, options.schemaIdIn);
+  const idIn = idPlace(field, options, mapped !== undefined);
   const isMapped = wanted === mapped && idIn === 'none';
   const message = options[`${field}Message`] ?? (wanted === mapped ? mapping[`${field}Message`] : undefined);
 
@@ -127,6 +129,7 @@ async function schemaOf(
     parsed,
     message,
     isMapped,
+    wanted,
     stored,
     name,
     isNamed: named !== undefined,
@@ -137,13 +140,13 @@ async function schemaOf(
   };
 }
 
-/** A `none` that is meant for the other field's named schema must not remove the id that this one's readers need. */
-function idPlace(
-  { isNamed, hasMapping }: { isNamed: boolean; hasMapping: boolean },
-  given: ProduceOptions['schemaIdIn'],
-): FieldSchema['idIn'] {
-  if (given !== undefined && (isNamed || given !== 'none')) return given;
-  return hasMapping ? 'none' : 'prefix';
+/** A place that is meant for the other field's named schema must not add or remove an id against this one's readers. */
+function idPlace(field: RecordField, options: ProduceOptions, hasMapping: boolean): FieldSchema['idIn'] {
+  const usual = hasMapping ? 'none' : 'prefix';
+  const { schemaIdIn: given = usual } = options;
+  const isForOther =
+    options[`${field}Schema`] === undefined && (options.keySchema ?? options.valueSchema) !== undefined;
+  return isForOther && (hasMapping || given === 'none') ? usual : given;
 }
 
 async function storedSchema(

@@ -28,8 +28,20 @@ export interface TopicSchema {
 }
 
 /** Returns the JSON text for a schema or a format that the caller named. `place` begins an error message. */
-export function jsonForNamed(record: EncodedRecord, field: RecordField, place: string): Buffer | null {
+export function jsonForNamed(
+  record: EncodedRecord,
+  field: RecordField,
+  place: string,
+  isString = false,
+): Buffer | null {
   const [bytes, input] = [record[field], record[`${field}Input`]];
+  // Text needs no quotes for a string, but JSON that may fit keeps its meaning.
+  if (
+    isString &&
+    input?.form === 'typed' &&
+    !(/^\s*["{n]/.test(bytes!.toString('latin1', 0, 64)) && isJson(bytes!, DEPTH_MAX))
+  )
+    return asString(bytes!);
   if (input !== undefined || bytes === null) return input?.json ?? bytes;
   throw invalid(`${place}${field} is in base64, which no schema or format encodes. Put the JSON value in "${field}".`);
 }
@@ -48,12 +60,15 @@ export function jsonForTopic(record: EncodedRecord, schema: TopicSchema, keepsTe
   // A reader prints a short payload as a string.
   if (isMapped && record.origin !== undefined && decodes(schema, bytes)) return null;
 
-  const asString = (): Buffer => (isUtf8(bytes) ? Buffer.from(JSON.stringify(bytes.toString())) : bytes);
   if (form === 'typed')
-    return !parsed.isString || (bytes[0] === QUOTE && isJson(bytes, DEPTH_MAX)) ? bytes : asString();
-  if (parsed.isString) return isUtf8(bytes) ? (json ?? asString()) : bytes;
+    return !parsed.isString || (bytes[0] === QUOTE && isJson(bytes, DEPTH_MAX)) ? bytes : asString(bytes);
+  if (parsed.isString) return isUtf8(bytes) ? (json ?? asString(bytes)) : bytes;
   if (keepsText) return null;
-  return isJson(bytes, DEPTH_MAX) ? bytes : asString();
+  return isJson(bytes, DEPTH_MAX) ? bytes : asString(bytes);
+}
+
+function asString(bytes: Buffer): Buffer {
+  return isUtf8(bytes) ? Buffer.from(JSON.stringify(bytes.toString())) : bytes;
 }
 
 function decodes({ parsed, message = '' }: TopicSchema, bytes: Buffer): boolean {

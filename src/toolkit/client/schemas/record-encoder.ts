@@ -44,6 +44,7 @@ export interface Writer extends SchemaChoice {
 }
 
 export const PROGRAM_WRITER = { keepsText: true, bypass: 'To write it unencoded, pass it as bytes.' } as const;
+const TYPIST = { keepsText: true, bypass: 'To write it as it is, send it without a schema.' } as const;
 
 const FIELDS = ['key', 'value'] as const;
 const ID_REMEDY = 'Save the records with "ottla consume --json --decode". If the id is right, remove their "offset".';
@@ -114,7 +115,7 @@ export class RecordEncoder {
   }
 
   #jsonToEncode(record: EncodedRecord, schema: FieldSchema, place: string): Buffer | null {
-    if (schema.isNamed) return jsonForNamed(record, schema.field, place);
+    if (schema.isNamed) return jsonForNamed(record, schema.field, place, schema.parsed.isString);
     // Text that stayed as it is would expose what the schema encrypts.
     return jsonForTopic(record, schema, this.#writer.keepsText === true && schema.stored.encryptionRule === undefined);
   }
@@ -169,7 +170,7 @@ export async function encodeWithSchemas(
   session: MappingSession,
   { topic, records, nameOf }: TopicRecords,
   options: ProduceOptions,
-  writer: Omit<Writer, 'fields'> = PROGRAM_WRITER,
+  writer: Omit<Writer, 'fields'> = records.some(isTyped) ? TYPIST : PROGRAM_WRITER,
 ): Promise<readonly EncodedRecord[]> {
   // Bytes and null need no lookup, so they can be written while the registry is down.
   const needsLookup = (record: EncodedRecord, field: RecordField): boolean =>
@@ -197,6 +198,10 @@ export async function encodeWithSchemas(
     if (budget.isSpent()) await budget.nextIteration();
   }
   return results;
+}
+
+function isTyped({ keyInput, valueInput }: EncodedRecord): boolean {
+  return keyInput?.form === 'typed' || valueInput?.form === 'typed';
 }
 
 /** A record that was read as a Protobuf message stays that message, unless the caller names another. Throws a ValueError. */

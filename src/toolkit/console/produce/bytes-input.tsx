@@ -13,12 +13,13 @@ interface BytesInputProps {
   /** The record's value has several lines, and its own control for null. */
   readonly isMain?: boolean;
   readonly isNullWhenCleared?: boolean;
+  readonly isTextOnly?: boolean;
   /** A hint. */
   readonly children?: ComponentChildren;
 }
 
 export function BytesInput(props: BytesInputProps): JSX.Element {
-  const { label, subject = label, draft, onChange, isMain = false, isNullWhenCleared, children } = props;
+  const { label, subject = label, draft, onChange, isMain = false, isNullWhenCleared, isTextOnly, children } = props;
   const [problem, setProblem] = useState<{ message: string } | null>(null);
   if (draft.kept !== undefined) {
     return (
@@ -61,11 +62,11 @@ export function BytesInput(props: BytesInputProps): JSX.Element {
       />
       <select aria-label={`${label} format`} value={draft.format} onChange={(event) => convert(event.currentTarget)}>
         <option>Text</option>
-        <option>Hex</option>
+        {!isTextOnly && <option>Hex</option>}
         {!isMain && <option>Null</option>}
       </select>
       <small class="muted" aria-live="polite">
-        {problem?.message ?? (children || (hasInvisible && 'The text has control characters. Hex shows them.'))}
+        {problem?.message ?? (hasInvisible ? 'The text has control characters. Hex shows them.' : children)}
       </small>
     </div>
   );

@@ -1,28 +1,26 @@
-/** Turns the dialog's record into a produce call, in which the broker encodes the key or the value with a schema. */
-import type { RecordSchema } from '../../public/schemas.ts';
-import { jsonProblemOf, prettyJson } from '../values/pretty-json.ts';
+/** Turns the dialog's record into a produce call. Text goes as it was typed, and the broker applies the topic's schema. */
+import type { RecordSchema, TopicSchemas } from '../../public/schemas.ts';
+import { textOf } from '../values/bytes.ts';
+import { prettyJson } from '../values/pretty-json.ts';
 import { base64Of, type Draft, draftOf, EDITABLE_BYTES_MAX, type HeaderDraft } from './draft.ts';
 
 export type Part = 'key' | 'value';
 
-/** A key or a value in decoded form. */
+/** A schema that the call names. */
 export interface Encoding {
   /** A subject, or the digits of an ID. */
   readonly schema: string;
   /** The name of a Protobuf message. It is empty for the first one. */
   readonly message: string;
   readonly idIn: 'prefix' | 'header' | 'none';
-  readonly json: string;
-  /** Whether the topic's settings name the schema, which makes `none` the default place. */
-  readonly isMapped?: boolean;
 }
 
 export interface PartDraft {
-  readonly bytes: Draft;
-  /** If present, this is sent in place of `bytes`. */
-  readonly encoding: Encoding | null;
-  /** What a stored record began with. Until the encoding differs from it, the stored bytes are sent unchanged. */
-  readonly stored?: { readonly bytes: Draft; readonly encoding: Encoding };
+  readonly content: Draft;
+  /** The user's choice in place of the default. With `none`, the content is sent as bytes. */
+  readonly choice?: Encoding | 'none' | undefined;
+  /** What a stored record that has a schema began with. Unless the choice is `none`, the content is its decoded form. */
+  readonly stored?: { readonly bytes: Draft; readonly decoded: Draft; readonly schema: Decoded['schema'] };
 }
 
 export interface RecordDraft {
@@ -34,78 +32,84 @@ export interface RecordDraft {
 }
 
 export interface Decoded {
-  readonly schema: RecordSchema;
+  /** `name` is that of an Avro record. */
+  readonly schema: RecordSchema & { readonly name?: string | undefined };
   readonly json: string;
 }
 
-const PARTS = ['key', 'value'] as const;
-
-export function partDraftOf(content: Uint8Array | null, decoded?: Decoded): PartDraft {
+export function partDraftOf(content: Uint8Array | null, found?: Decoded): PartDraft {
   const bytes = draftOf(content);
-  if (decoded === undefined || decoded.json.length > EDITABLE_BYTES_MAX.Text) return { bytes, encoding: null };
-  const { id, message = '', idIn = 'prefix' } = decoded.schema;
-  const pretty = prettyJson(decoded.json);
-  const json = pretty.length > EDITABLE_BYTES_MAX.Text ? decoded.json : pretty;
-  const encoding: Encoding = { schema: String(id), message, idIn, json };
-  return { bytes, encoding, stored: { bytes, encoding } };
+  if (found === undefined) return { content: bytes };
+  const pretty = found.json.length > EDITABLE_BYTES_MAX.Text ? found.json : prettyJson(found.json);
+  const text = pretty.length > EDITABLE_BYTES_MAX.Text ? found.json : pretty;
+  const kept = text.length > EDITABLE_BYTES_MAX.Text && { text: '', kept: new TextEncoder().encode(text) };
+  const decoded: Draft = { format: 'Text', text, ...kept };
+  return { content: decoded, stored: { bytes, decoded, schema: found.schema } };
 }
 
-/** Returns what is sent: bytes, unless there is something new to encode. */
-export function outgoing({ bytes, encoding, stored }: PartDraft): Draft | Encoding {
-  if (encoding === null) return bytes;
-  const fields = ['schema', 'message', 'idIn', 'json'] as const;
-  return stored && fields.every((field) => encoding[field] === stored.encoding[field]) ? stored.bytes : encoding;
+export function encodingOf({ id, message = '', idIn }: RecordSchema, schema = String(id)): Encoding {
+  return { schema, message, idIn: idIn ?? 'prefix' };
 }
 
-/** A key is usually text, which needs no quotes. As without a schema, an empty key is null. */
-export function jsonOf(part: Part, { json }: Encoding): string {
-  if (part === 'value' || /^\s*["[{]/.test(json) || jsonProblemOf(json) === null) return json;
-  return json === '' ? 'null' : JSON.stringify(json);
+/**
+ * Returns the schema that the call names, or `topic` if it leaves that to the broker. A stored record keeps its own schema
+ * unless it goes to another topic that has one, which `isMoved` says.
+ */
+export function choiceOf({ content, choice, stored }: PartDraft, isMoved: boolean): Encoding | 'topic' | 'none' {
+  if (content.format !== 'Text') return 'none';
+  return choice ?? (stored === undefined || isMoved ? 'topic' : encodingOf(stored.schema));
+}
+
+/** Returns the bytes to send, or null if the content is sent as text. */
+export function bytesToSend(draft: PartDraft, isMoved: boolean): Draft | null {
+  const [{ content, stored }, choice] = [draft, choiceOf(draft, isMoved)];
+  if (choice === 'none') return content;
+  if (stored === undefined || choice === 'topic') return null;
+  const own = encodingOf(stored.schema);
+  const hasOwnSchema = (['schema', 'message', 'idIn'] as const).every((field) => choice[field] === own[field]);
+  return hasOwnSchema && content.text === stored.decoded.text && content.kept === stored.decoded.kept
+    ? stored.bytes
+    : null;
 }
 
 export function schemaHeaderOf(part: Part): string {
   return `__${part}_schema_id`;
 }
 
-/** Returns the query and the body of the call. Bytes travel as base64, which the broker does not interpret. */
-export function produceCallOf(record: RecordDraft): { query: URLSearchParams; body: string } {
+/** Returns the query and the body of the call. `target` has the schemas of the topic, if it is not the record's own. */
+export function produceCallOf(record: RecordDraft, target?: TopicSchemas): { query: URLSearchParams; body: string } {
   const query = new URLSearchParams();
-  const members: string[] = [];
+  const fields: Record<string, unknown> = { partition: record.partition };
   const outdatedHeaders: string[] = [];
-  const places = new Set<string>();
-  let isMapped = false;
-  for (const part of PARTS) {
-    const sent = outgoing(record[part]);
-    // A header that names the old schema would take precedence over a prefix, or be repeated by the encoder.
-    if ('json' in sent || (sent.format === 'Null' && record[part].stored)) outdatedHeaders.push(schemaHeaderOf(part));
-    if (!('json' in sent)) {
-      members.push(`"${part}Base64":${JSON.stringify(base64Of(sent, `The ${part}`))}`);
+  for (const part of ['key', 'value'] as const) {
+    const [draft, isMoved] = [record[part], Boolean(target?.[part])];
+    const [{ content, stored }, choice, bytes] = [draft, choiceOf(draft, isMoved), bytesToSend(draft, isMoved)];
+    // A header that names the old schema would make the text pass for an encoded payload.
+    if (stored !== undefined && (bytes === null || bytes.format === 'Null')) outdatedHeaders.push(schemaHeaderOf(part));
+    if (bytes !== null) {
+      fields[`${part}Base64`] = base64Of(bytes, `The ${part}`);
       continue;
     }
-    if (sent.schema === '') throw new Error(`Choose a subject for the ${part}, or send it without a schema.`);
-    const json = jsonOf(part, sent);
-    const problem = jsonProblemOf(json);
-    if (problem !== null) throw new Error(`The ${part} must be JSON to be encoded with a schema: ${problem}.`);
-    // The text is inserted as it is, because JSON.parse would round large integers.
-    members.push(`"${part}":${withoutWhitespace(json)}`);
-    query.set(`${part}Schema`, sent.schema);
-    if (sent.message !== '') query.set(`${part}Message`, sent.message);
-    if (!(sent.isMapped && sent.idIn === 'none')) places.add(sent.idIn);
-    else isMapped = true;
+
+    fields[part === 'key' ? 'typedKey' : 'typedValue'] = content.kept ? textOf(content.kept) : content.text;
+    if (typeof choice === 'string') {
+      // The record stays the same Avro record or Protobuf message.
+      fields[`${part}Schema`] = stored?.schema;
+      continue;
+    }
+    if (choice.schema === '') throw new Error(`Choose a subject for the ${part}, or send it without a schema.`);
+    if ((query.get('schemaIdIn') ?? choice.idIn) !== choice.idIn) {
+      throw new Error(
+        'When you choose the schemas of both the key and the value, their IDs must be in the same place.',
+      );
+    }
+    query.set(`${part}Schema`, choice.schema);
+    if (choice.message !== '') query.set(`${part}Message`, choice.message);
+    query.set('schemaIdIn', choice.idIn);
   }
-  if (places.size > 1 || (isMapped && places.has('header'))) {
-    throw new Error('When both the key and the value are encoded, their IDs must be in the same place.');
-  }
-  // By default, only a mapped part has no ID.
-  for (const place of places) if (!isMapped || place === 'none') query.set('schemaIdIn', place);
+
   const headers = record.headers
     .filter(({ name }) => !outdatedHeaders.includes(name))
     .map(({ name, value }, index) => ({ name, valueBase64: base64Of(value, `Header ${index + 1} value`) }));
-  members.push(`"headers":${JSON.stringify(headers)}`, `"partition":${record.partition}`);
-  return { query, body: `[{${members.join(',')}}]` };
-}
-
-/** The payload of a JSON schema is text, which should not gain the editor's indentation. The JSON must be valid. */
-function withoutWhitespace(json: string): string {
-  return json.replace(/("[^"\\]*(?:\\.[^"\\]*)*")|\s+/g, '$1');
+  return { query, body: JSON.stringify([{ ...fields, headers }]) };
 }

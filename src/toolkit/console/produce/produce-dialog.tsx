@@ -3,17 +3,26 @@ import { useState } from 'preact/hooks';
 import type { RecordPosition } from '../../public/records.ts';
 import type { Partitioner } from '../../public/schemas.ts';
 import { useSubjects } from '../schemas/subject-input.tsx';
-import { request } from '../shell/api.ts';
+import { call, request } from '../shell/api.ts';
+import { usePoll } from '../shell/polling.ts';
 import { Dialog, Field } from '../ui/dialog.tsx';
 import { plural } from '../ui/format.ts';
 import { toast } from '../ui/toast.tsx';
 import { BytesInput, TextInput } from './bytes-input.tsx';
 import { draftOf, EMPTY, type HeaderDraft, holds, NULL } from './draft.ts';
-import { type Decoded, outgoing, type PartDraft, partDraftOf, produceCallOf, schemaHeaderOf } from './encoding.ts';
+import {
+  bytesToSend,
+  type Decoded,
+  type Part,
+  type PartDraft,
+  partDraftOf,
+  produceCallOf,
+  schemaHeaderOf,
+} from './encoding.ts';
 import { PartInput } from './part-input.tsx';
 import { PartitionerField } from './partitioner-field.tsx';
 import { TopicField, useTopics } from './topic-field.tsx';
-import { useExample, useTopicEncodings } from './use-example.ts';
+import { useExample } from './use-example.ts';
 
 /** A stored record. Its bytes must be complete. */
 export interface InitialRecord {
@@ -60,11 +69,12 @@ export function ProduceDialog({
 
   const [key, setKey] = useState(() => partDraftOf(initial?.key ?? null, initial?.decodedKey));
   const [value, setValue] = useState<PartDraft>(() =>
-    initial?.value ? partDraftOf(initial.value, initial.decodedValue) : { bytes: EMPTY, encoding: null },
+    initial?.value ? partDraftOf(initial.value, initial.decodedValue) : { content: EMPTY },
   );
-  const encodings = useTopicEncodings(ownTopic);
-  useExample(subjects, key, setKey, initial ? null : (encodings?.key ?? null));
-  useExample(subjects, value, setValue, initial ? null : (encodings?.value ?? null));
+  const schemas = usePoll((signal) => call('topicSchemas', { topic }, signal), { key: topic, everyMs: null }).data;
+  useExample(subjects, key, setKey, initial ? null : schemas?.key);
+  useExample(subjects, value, setValue, initial ? null : schemas?.value);
+  const isMoved = (part: Part): boolean => topic !== ownTopic && Boolean(schemas?.[part]);
 
   const [isTombstone, setTombstone] = useState(initial?.value === null);
   const [partition, setPartition] = useState(initial?.partition ?? null);
@@ -85,8 +95,10 @@ export function ProduceDialog({
 
   const produce = async (): Promise<void> => {
     const filled = headers.filter((header) => !header.isNew || header.name !== '' || header.value.text !== '');
-    const sentValue = isTombstone ? { ...value, bytes: NULL, encoding: null } : value;
-    const { query, body } = produceCallOf({ key, value: sentValue, headers: filled, partition });
+    const sentValue = isTombstone ? { ...value, content: NULL } : value;
+    const mayMove = topic !== ownTopic && (key.stored ?? value.stored) !== undefined;
+    const target = mayMove ? await call('topicSchemas', { topic }) : undefined;
+    const { query, body } = produceCallOf({ key, value: sentValue, headers: filled, partition }, target);
     if (compression !== 'none') query.set('compression', compression);
     if (partitioner !== undefined) query.set('partitioner', partitioner);
     if (isSpread && canSpread) query.set('spread', 'true');
@@ -103,19 +115,15 @@ export function ProduceDialog({
     onProduced?.(position);
   };
 
-  const sentKey = outgoing(key);
-  const hasKey = 'json' in sentKey || sentKey.format !== 'Null';
+  const hasKey = key.content.format !== 'Null';
   const canSpread = !hasKey && partitionCount > 1;
+  const keyBytes = bytesToSend(key, isMoved('key')) ?? key.content;
   const isKeyEdited =
-    initial !== undefined &&
-    partition !== null &&
-    partitionCount > 1 &&
-    ('json' in sentKey || !holds(sentKey, initial.key));
+    initial !== undefined && partition !== null && partitionCount > 1 && !holds(keyBytes, initial.key);
 
-  const schemaHeaders = [
-    ...(key.encoding === null ? [] : [schemaHeaderOf('key')]),
-    ...(value.encoding === null ? [] : [schemaHeaderOf('value')]),
-  ];
+  const schemaHeaders = Object.entries({ key, value })
+    .filter(([, { stored, choice }]) => stored !== undefined && choice !== 'none')
+    .map(([part]) => schemaHeaderOf(part as Part));
 
   return (
     <Dialog
@@ -125,11 +133,21 @@ export function ProduceDialog({
       onClose={onClose}
     >
       {initial && <TopicField topics={topics} value={topic} onChange={chooseTopic} />}
-      <PartInput topic={topic} part="key" subjects={subjects} draft={key} onChange={setKey} />
+      <PartInput
+        topic={topic}
+        part="key"
+        subjects={subjects}
+        ofTopic={schemas?.key}
+        isMoved={isMoved('key')}
+        draft={key}
+        onChange={setKey}
+      />
       <PartInput
         topic={topic}
         part="value"
         subjects={subjects}
+        ofTopic={schemas?.value}
+        isMoved={isMoved('value')}
         draft={value}
         onChange={setValue}
         replacement={isTombstone && <p class="muted">The value is null. In a compacted topic, this deletes the key.</p>}

@@ -1,48 +1,35 @@
-import { useEffect, useRef } from 'preact/hooks';
-import type { SubjectSummary } from '../../public/schemas.ts';
+import { useLayoutEffect, useRef } from 'preact/hooks';
+import type { SubjectSummary, TopicEncoding } from '../../public/schemas.ts';
 import { call } from '../shell/api.ts';
 import { usePoll } from '../shell/polling.ts';
 import { prettyJson } from '../values/pretty-json.ts';
-import type { Encoding, Part, PartDraft } from './encoding.ts';
+import type { PartDraft } from './encoding.ts';
 
-/** Returns the schemas that the topic's settings name, or else its usual subjects. It is null while they load. */
-export function useTopicEncodings(topic: string): Record<Part, Encoding> | null {
-  const { data } = usePoll((signal) => call('topicConfigs', { topic }, signal).catch(() => []), { everyMs: null });
-  if (data === undefined) return null;
-  const setting = (key: string): string => data.find(({ name }) => name === key)?.value?.trim() ?? '';
-  const encodingOf = (part: Part): Encoding => {
-    const schema = setting(`ottla.${part}.schema`);
-    if (schema === '') return { schema: `${topic}-${part}`, message: '', idIn: 'prefix', json: '' };
-    return { schema, message: setting(`ottla.${part}.message`), idIn: 'none', json: '', isMapped: true };
-  };
-  return { key: encodingOf('key'), value: encodingOf('value') };
-}
-
-/** Fills a draft with an example of its subject, and never replaces the user's text. An untouched draft adopts `initial`. */
+/** Fills a draft with an example of the chosen subject, or else of the topic's schema. It never replaces the user's text. */
 export function useExample(
   subjects: readonly SubjectSummary[],
   draft: PartDraft,
   onChange: (draft: PartDraft) => void,
-  initial: Encoding | null,
+  ofTopic: TopicEncoding | null | undefined,
 ): void {
-  const state = useRef({ draft, first: draft, example: '' }).current;
-  state.draft = draft;
-  const currentEncoding = (): Encoding | null => state.draft.encoding ?? (state.draft === state.first ? initial : null);
-  const { schema, message } = currentEncoding() ?? {};
+  const { content, choice } = draft;
+  const { schema, message = '' } = typeof choice === 'object' ? choice : {};
   const subject = subjects.find((each) => each.subject === schema || String(each.id) === schema)?.subject;
-  useEffect(() => {
-    if (subject === undefined) return undefined;
-    const abort = new AbortController();
-    call('schemaExample', { subject, ...(message ? { message } : {}) }, abort.signal).then(
-      ({ text }) => {
-        const encoding = currentEncoding();
-        if (abort.signal.aborted || encoding === null || !['', state.example].includes(encoding.json)) return;
-        state.example = text === null ? '' : prettyJson(text);
-        onChange({ ...state.draft, encoding: { ...encoding, json: state.example } });
-      },
-      // The form works without an example, and reports a registry's error when it is submitted.
-      () => undefined,
-    );
-    return () => abort.abort();
-  }, [subject, message]);
+  // The form works without an example, and reports a registry's error when it is submitted.
+  const chosen = usePoll(
+    async (signal) =>
+      subject === undefined ? null : call('schemaExample', { subject, ...(message && { message }) }, signal),
+    { key: JSON.stringify([subject, message]), everyMs: null },
+  );
+  const json = choice === undefined ? ofTopic?.example : chosen.data?.text;
+
+  // Only the first content and an example may be replaced, so a key that the user has cleared stays null.
+  const replaceable = useRef(content.text === '' && !content.kept ? content : null);
+  // A deferred effect could overwrite what the user has typed since the render.
+  useLayoutEffect(() => {
+    const isUnused = content === replaceable.current || (choice !== undefined && content.text === '' && !content.kept);
+    if (!json || !isUnused) return;
+    replaceable.current = { format: 'Text', text: prettyJson(json) };
+    onChange({ ...draft, content: replaceable.current });
+  }, [json]);
 }

@@ -14,7 +14,7 @@ export function bytesOf(content: Content | null): Uint8Array | null {
 /** Returns the decoded form only if it is complete. */
 export function decodedOf(content: Content | null): Decoded | undefined {
   if (content?.schema === undefined || content.decodedJson === undefined || content.decodedTruncated) return undefined;
-  return { schema: content.schema, json: content.decodedJson };
+  return { schema: { ...content.schema, name: content.recordName }, json: content.decodedJson };
 }
 
 /** Returns one line for a table row: in the format if it fits, or else in decoded form if there is one. */

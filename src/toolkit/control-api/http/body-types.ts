@@ -55,6 +55,9 @@ export interface NewRecordBody {
   keyBase64?: string | null;
   value?: unknown;
   valueBase64?: string | null;
+  /** These replace `key` and `value` with text that is treated like an argument of `ottla produce`. */
+  typedKey?: string;
+  typedValue?: string;
   headers?: Record<string, unknown> | (NewHeader | unknown[])[];
   /** Defaults to the partitioner's choice for the key. */
   partition?: number;

@@ -24,6 +24,7 @@ export const OUTPUTS = {
   listSchemas: { type: 'array', items: { $ref: '#/components/schemas/SubjectSummary' } },
   describeSchema: { $ref: '#/components/schemas/SchemaDetails' },
   schemaExample: { $ref: '#/components/schemas/SchemaExample' },
+  topicSchemas: { $ref: '#/components/schemas/TopicSchemas' },
   registerSchema: { $ref: '#/components/schemas/RegisteredSchema' },
   deleteSubject: null,
   checkSchema: { $ref: '#/components/schemas/SchemaCheck' },
@@ -284,6 +285,11 @@ export const TYPES = {
       keyBase64: { anyOf: [{ type: 'string' }, { type: 'null' }] },
       value: {},
       valueBase64: { anyOf: [{ type: 'string' }, { type: 'null' }] },
+      typedKey: {
+        type: 'string',
+        description: 'These replace `key` and `value` with text that is treated like an argument of `ottla produce`.',
+      },
+      typedValue: { type: 'string' },
       headers: {
         anyOf: [
           { type: 'object', additionalProperties: {} },
@@ -482,6 +488,7 @@ export const TYPES = {
         type: 'string',
         description: 'With `decode`, the reason why a key or a value that seems to name a schema could not be decoded.',
       },
+      recordName: { type: 'string', description: 'With `decode`, the full name of the Avro record.' },
     },
     required: ['base64', 'size', 'truncated'],
   },
@@ -806,6 +813,31 @@ export const TYPES = {
       problem: { anyOf: [{ type: 'string' }, { type: 'null' }], description: 'The reason why there is no example.' },
     },
     required: ['text', 'problem'],
+  },
+  TopicEncoding: {
+    type: 'object',
+    description: 'The schema with which a write encodes a key or a value, unless it names another.',
+    properties: {
+      id: { type: 'integer' },
+      type: { type: 'string', enum: ['AVRO', 'PROTOBUF', 'JSON'] },
+      message: { type: 'string', description: 'The full name of the Protobuf message.' },
+      idIn: { type: 'string', enum: ['header', 'none'], description: 'Absent if a prefix names the schema.' },
+      schema: { type: 'string', description: 'The subject, or the digits of the id if the topic is mapped to one.' },
+      example: {
+        anyOf: [{ type: 'string' }, { type: 'null' }],
+        description: 'JSON text, or null if no example was found.',
+      },
+    },
+    required: ['id', 'type', 'schema', 'example'],
+  },
+  TopicSchemas: {
+    type: 'object',
+    description: 'A field is null if the topic has neither a mapping nor a subject for it.',
+    properties: {
+      key: { anyOf: [{ $ref: '#/components/schemas/TopicEncoding' }, { type: 'null' }] },
+      value: { anyOf: [{ $ref: '#/components/schemas/TopicEncoding' }, { type: 'null' }] },
+    },
+    required: ['key', 'value'],
   },
   RegisteredSchema: {
     type: 'object',

@@ -5,10 +5,10 @@ import { integer } from '../../client/checked-input.ts';
 import type { ClientSession } from '../../client/client-session.ts';
 import { PARTITIONERS } from '../../client/records/partitioner.ts';
 import { INT32_MAX, SCHEMA_TYPES } from '../../client/schemas/registry-entries.ts';
-import { schemaExample } from '../../client/schemas/schema-example.ts';
+import { schemaExample, topicSchemas } from '../../client/schemas/schema-example.ts';
 import { checkSchema, deleteSubject, registerSchema, setCompatibility } from '../../client/schemas/subject-changes.ts';
 import { describeSchema, listSchemas } from '../../client/schemas/subjects.ts';
-import { described, noInput, optional } from '../input-fields.ts';
+import { described, noInput, optional, topicField } from '../input-fields.ts';
 import type { Implementations } from '../operation.ts';
 
 const subjectName = (rule = 'must be the name of a subject') => v.pipe(v.string(rule), v.nonEmpty(rule));
@@ -114,6 +114,7 @@ export const schemaOperations = {
       }),
     run: schemaExample,
   },
+  topicSchemas: { input: () => v.strictObject({ topic: topicField() }), run: topicSchemas },
   registerSchema: {
     input: () => v.strictObject({ subject: subjectField(), ...newSchemaFields() }),
     run: registerSchema,

@@ -77,7 +77,7 @@ class AvroSchema implements ParsedSchema {
       records.find((type) => type.name.full === name) ??
       records.find((type) => [type.name, ...type.aliases].some((each) => each.simple === simple));
     if (found !== undefined) return found === root ? value : new Map([[found.name.full, value]]);
-    const remedy = 'To convert it, remove the schema field of its line';
+    const remedy = "To convert it, remove the schema field of its line, or in the console, enter the schema's ID";
     throw new ValueError('', `is a ${quoted(name)}, but the schema has no such record. ${remedy}`);
   }
 

@@ -136,7 +136,8 @@ describe('the OpenAPI description', () => {
     await use('registerSchema', encoded, { type: 'PROTOBUF', schema: 'syntax = "proto3"; message Order {}' });
     await use('checkSchema', encoded, { schema: { type: 'int' }, references: [], normalize: true });
     await use('setCompatibility', encoded, { level: null });
-    for (const name of ['listSchemas', 'describeSchema', 'schemaExample'] as const) await use(name, encoded);
+    for (const name of ['listSchemas', 'describeSchema', 'schemaExample', 'topicSchemas'] as const)
+      await use(name, encoded);
     await use('produce', encoded, [{ keyBase64: 'AAAAAGM=', value: {} }], '?valueSchema=1&schemaIdIn=header');
     for (const query of ['?decode=true', '?decode=true&encoding=base64'])
       await use('records', encoded, undefined, query);

@@ -135,7 +135,9 @@ describe('an Avro value', () => {
     [array(record('R', field('f'.repeat(100_000), 'null'))), 'd00f00', 'more than 16777216 characters'],
     [price, '01'.repeat(600), 'a decimal of more than 512 bytes'],
   ])('cannot be decoded from damaged or excessive bytes: %#', (schema, hex, problem) => {
-    expect(valueProblem(() => avroText(JSON.stringify(schema), [], true).decode(Buffer.from(hex, 'hex')))).toContain(problem);
+    expect(valueProblem(() => avroText(JSON.stringify(schema), [], true).decode(Buffer.from(hex, 'hex')))).toContain(
+      problem,
+    );
   });
 
   it('is decoded from several blocks, with or without their sizes', () => {

@@ -325,6 +325,14 @@ class PlainApi(BaseApi):
         """
         return self._port.call("schemaExample", models.SchemaExample, subject=subject, message=message)
 
+    def topic_schemas(self, topic: str) -> models.TopicSchemas:
+        """Show the schemas that encode a topic's keys and values.
+
+        Args:
+            topic: The name of the topic.
+        """
+        return self._port.call("topicSchemas", models.TopicSchemas, topic=topic)
+
     def check_schema(
         self,
         subject: str,
@@ -819,6 +827,7 @@ class AsyncPlainApi[Target](Counterpart[Target]):
     register_schema = awaitable(PlainApi.register_schema)
     delete_subject = awaitable(PlainApi.delete_subject)
     schema_example = awaitable(PlainApi.schema_example)
+    topic_schemas = awaitable(PlainApi.topic_schemas)
     check_schema = awaitable(PlainApi.check_schema)
     set_compatibility = awaitable(PlainApi.set_compatibility)
     groups = awaitable(PlainApi.groups)

@@ -225,6 +225,8 @@ class Content:
     """Present only if `decoded_json` is cut short."""
     decode_error: str | None = dataclasses.field(default=None, kw_only=True)
     """With `decode`, the reason why a key or a value that seems to name a schema could not be decoded."""
+    record_name: str | None = dataclasses.field(default=None, kw_only=True)
+    """With `decode`, the full name of the Avro record."""
 
     @property
     def data(self) -> bytes:
@@ -477,6 +479,30 @@ class SchemaExample:
     """JSON text, or None if no example was found."""
     problem: str | None
     """The reason why there is no example."""
+
+
+@dataclasses.dataclass(frozen=True)
+class TopicEncoding:
+    """The schema with which a write encodes a key or a value, unless it names another."""
+
+    id: int
+    type: SchemaType
+    message: str | None = dataclasses.field(default=None, kw_only=True)
+    """The full name of the Protobuf message."""
+    id_in: Literal["header", "none"] | None = dataclasses.field(default=None, kw_only=True)
+    """Absent if a prefix names the schema."""
+    schema: str
+    """The subject, or the digits of the id if the topic is mapped to one."""
+    example: str | None
+    """JSON text, or None if no example was found."""
+
+
+@dataclasses.dataclass(frozen=True)
+class TopicSchemas:
+    """A field is None if the topic has neither a mapping nor a subject for it."""
+
+    key: TopicEncoding | None
+    value: TopicEncoding | None
 
 
 @dataclasses.dataclass(frozen=True)
@@ -1388,6 +1414,8 @@ __all__ = [
     "SubjectSummary",
     "SubjectVersion",
     "TopicDetails",
+    "TopicEncoding",
+    "TopicSchemas",
     "TopicStatistics",
     "TopicSummary",
     "TransactionPartition",

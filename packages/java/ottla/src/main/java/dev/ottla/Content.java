@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param decodedTruncated Present only if {@code decodedJson} is cut short.
  * @param decodeError With {@code decode}, the reason why a key or a value that seems to name a schema could not be
  * decoded.
+ * @param recordName With {@code decode}, the full name of the Avro record.
  */
 public record Content(
     String base64,
@@ -21,7 +22,8 @@ public record Content(
     @Nullable RecordSchema schema,
     @Nullable String decodedJson,
     @Nullable Boolean decodedTruncated,
-    @Nullable String decodeError) {
+    @Nullable String decodeError,
+    @Nullable String recordName) {
   // The rest of this file is hand-written, and the generator keeps it.
 
   /** Returns the stored bytes, or the start of them. */

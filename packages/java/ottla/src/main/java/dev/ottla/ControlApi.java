@@ -41,6 +41,11 @@ public non-sealed class ControlApi implements BrowseApi, ChaosApi, ClusterApi, C
     return bind(http(this).get("/schemas/" + segment(subject) + "/example", options.toJson()), SchemaExample.class);
   }
 
+  /** Show the schemas that encode a topic's keys and values. */
+  public TopicSchemas topicSchemas(String topic) {
+    return bind(http(this).get("/topics/" + segment(topic) + "/schemas"), TopicSchemas.class);
+  }
+
   /** Bring back all killed, paused and isolated brokers, and wait for full ISRs. */
   public void recover() {
     http(this).post("/cluster/recover");
