@@ -46,7 +46,7 @@ func writeTagged(out *jsontext.Encoder, pointer any) error {
 	}
 	tag, content := tagOf(pointer, value)
 	isQuoted, _ := jsonv2.GetOption(out.Options(), jsonv2.StringifyNumbers)
-	if tag == "" || isQuoted && (value.CanInt() || value.CanFloat()) || isName(out.StackIndex(out.StackDepth())) {
+	if tag == "" || isQuoted && (value.CanInt() || value.CanFloat() || tag == "Decimal") || isName(out.StackIndex(out.StackDepth())) {
 		return errors.ErrUnsupported
 	}
 	return out.WriteValue(fmt.Appendf(nil, `{"$ottla%s":%s}`, tag, content))
@@ -64,6 +64,10 @@ func tagOf(pointer any, value reflect.Value) (tag, content string) {
 	case *time.Duration:
 		digits := fmt.Sprintf("%+011d", *item)
 		return "Time", fmt.Sprintf(`["PT%s.%sS",%d]`, strings.TrimPrefix(digits[:len(digits)-9], "+"), digits[len(digits)-9:], *item)
+	case *json.Number:
+		if text, err := json.Marshal(item); err == nil {
+			return "Decimal", string(text)
+		}
 	case encoding.TextMarshaler:
 		// This finds the UUID of every library.
 		if value.Kind() == reflect.Array && value.CanConvert(reflect.TypeFor[uuid.UUID]()) {

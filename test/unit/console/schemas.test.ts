@@ -153,6 +153,13 @@ describe('a produce call with a schema', () => {
     });
   });
 
+  it('keeps a plain key and a poison value in their own topic, but not in another that has schemas', () => {
+    const [key, value] = [partDraftOf(Buffer.from('7'), undefined, 'key'), partDraftOf(Buffer.from('x'))];
+    expect(callOf(key, value).record).toMatchObject({ keyBase64: 'Nw==', valueBase64: 'eA==' });
+    expect(callOf(key, value, { key: {}, value: {} }).record).toMatchObject({ typedKey: '7', typedValue: 'x' });
+    expect(callOf(key, partDraftOf(Buffer.from('{}'))).record).toMatchObject({ typedValue: '{}' });
+  });
+
   it('keeps the schema, the message, the place and the text of an edited value, and drops its old header', () => {
     const text = '{\n "id": 9007199254740995 }';
     expect(callOf(inPrefix, edited(inHeader, text))).toMatchObject({

@@ -122,7 +122,7 @@ export class RecordDecoder {
       }
       if (!this.#fieldsNeedingIds.get(topic)!.includes(field)) continue;
       const problem = `It has no schema id, although the subject ${quoted(`${topic}-${field}`)} exists.`;
-      const remedy = `Write it with a registry's serializer, map the topic with ottla.${field}.schema, or read the stored data, as text() does.`;
+      const remedy = `Write it with a registry's serializer, map the topic with ottla.${field}.schema (readers need DescribeConfigs for that), or read the stored data, as text() does.`;
       fields = { [`${field}Error`]: isTested ? `${problem} ${remedy}` : problem, ...fields };
     }
     return fields;
@@ -200,9 +200,9 @@ export class RecordDecoder {
 
 /** The length of the text that decoding has added to a record. */
 export function decodedLength(fields: DecodedFields): number {
-  const { decodedKeyJson, decodedValueJson, keyError, valueError, logicalKeyJson = '', logicalValueJson = '' } = fields;
-  const logicalLength = logicalKeyJson.length + logicalValueJson.length;
-  return ((decodedKeyJson ?? keyError)?.length ?? 0) + ((decodedValueJson ?? valueError)?.length ?? 0) + logicalLength;
+  // The logical form is the longer one. It counts instead, so that a limit admits the same records in every language.
+  const key = fields.logicalKeyJson ?? fields.decodedKeyJson ?? fields.keyError ?? '';
+  return key.length + (fields.logicalValueJson ?? fields.decodedValueJson ?? fields.valueError ?? '').length;
 }
 
 function plainPayload(field: RecordField, payload: Buffer, schemas: PlainSchemas): Payload | null {

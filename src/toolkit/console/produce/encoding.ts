@@ -1,6 +1,7 @@
 /** Turns the dialog's record into a produce call. Text goes as it was typed, and the broker applies the topic's schema. */
 import type { RecordSchema, TopicSchemas } from '../../public/schemas.ts';
 import { textOf } from '../values/bytes.ts';
+import { isJson } from '../values/json-nodes.ts';
 import { prettyJson } from '../values/pretty-json.ts';
 import { base64Of, type Draft, draftOf, EDITABLE_BYTES_MAX, type HeaderDraft } from './draft.ts';
 
@@ -21,6 +22,8 @@ export interface PartDraft {
   readonly choice?: Encoding | 'none' | undefined;
   /** What a stored record that has a schema began with. Unless the choice is `none`, the content is its decoded form. */
   readonly stored?: { readonly bytes: Draft; readonly decoded: Draft; readonly schema: Decoded['schema'] };
+  /** A stored key or poison value that has no schema gets none in its own topic. */
+  readonly staysPlain?: boolean;
 }
 
 export interface RecordDraft {
@@ -37,9 +40,10 @@ export interface Decoded {
   readonly json: string;
 }
 
-export function partDraftOf(content: Uint8Array | null, found?: Decoded): PartDraft {
+export function partDraftOf(content: Uint8Array | null, found?: Decoded, part: Part = 'value'): PartDraft {
   const bytes = draftOf(content);
-  if (found === undefined) return { content: bytes };
+  if (found === undefined)
+    return { content: bytes, staysPlain: content !== null && (part === 'key' || !isJson(bytes.text)) };
   const pretty = found.json.length > EDITABLE_BYTES_MAX.Text ? found.json : prettyJson(found.json);
   const text = pretty.length > EDITABLE_BYTES_MAX.Text ? found.json : pretty;
   const kept = text.length > EDITABLE_BYTES_MAX.Text && { text: '', kept: new TextEncoder().encode(text) };
@@ -55,8 +59,10 @@ export function encodingOf({ id, message = '', idIn }: RecordSchema, schema = St
  * Returns the schema that the call names, or `topic` if it leaves that to the broker. A stored record keeps its own schema
  * unless it goes to another topic that has one, which `isMoved` says.
  */
-export function choiceOf({ content, choice, stored }: PartDraft, isMoved: boolean): Encoding | 'topic' | 'none' {
+export function choiceOf(draft: PartDraft, isMoved: boolean): Encoding | 'topic' | 'none' {
+  const { content, choice, stored, staysPlain } = draft;
   if (content.format !== 'Text') return 'none';
+  if (staysPlain && !isMoved) return choice ?? 'none';
   return choice ?? (stored === undefined || isMoved ? 'topic' : encodingOf(stored.schema));
 }
 

@@ -29,8 +29,9 @@ export function PartInput(props: PartInputProps): JSX.Element {
   const { part, subjects, ofTopic, isMoved, draft, onChange, replacement, children } = props;
   const { content, stored } = draft;
   const label = part === 'key' ? 'Key' : 'Value';
-  const usual =
-    stored !== undefined && !isMoved ? encodingOf(stored.schema) : ofTopic && encodingOf(ofTopic, ofTopic.schema);
+  const topicEncoding = ofTopic && encodingOf(ofTopic, ofTopic.schema);
+  const own = stored === undefined ? null : encodingOf(stored.schema);
+  const usual = (stored !== undefined || draft.staysPlain) && !isMoved ? own : topicEncoding;
   const encoding = draft.choice === 'none' ? null : (draft.choice ?? usual);
 
   // A look at the bytes must not discard the user's edits of the decoded form, nor the reverse.
@@ -38,7 +39,8 @@ export function PartInput(props: PartInputProps): JSX.Element {
   const toggle = (): void => {
     setOther(draft);
     const swapped = stored === undefined ? content : (other?.content ?? stored.bytes);
-    const unnamed = usual === null ? ({ schema: '', message: '', idIn: 'prefix' } as const) : undefined;
+    const unnamed =
+      usual === null ? (topicEncoding ?? { schema: '', message: '', idIn: 'prefix' as const }) : undefined;
     const restored = typeof other?.choice === 'object' ? other.choice : unnamed;
     onChange({ ...draft, content: swapped, choice: encoding === null ? restored : 'none' });
   };

@@ -67,7 +67,7 @@ export function ProduceDialog({
   const [partitioner, setPartitioner] = useState<Partitioner | undefined>(undefined);
   const [isSpread, setSpread] = useState(false);
 
-  const [key, setKey] = useState(() => partDraftOf(initial?.key ?? null, initial?.decodedKey));
+  const [key, setKey] = useState(() => partDraftOf(initial?.key ?? null, initial?.decodedKey, 'key'));
   const [value, setValue] = useState<PartDraft>(() =>
     initial?.value ? partDraftOf(initial.value, initial.decodedValue) : { content: EMPTY },
   );
@@ -96,8 +96,8 @@ export function ProduceDialog({
   const produce = async (): Promise<void> => {
     const filled = headers.filter((header) => !header.isNew || header.name !== '' || header.value.text !== '');
     const sentValue = isTombstone ? { ...value, content: NULL } : value;
-    const mayMove = topic !== ownTopic && (key.stored ?? value.stored) !== undefined;
-    const target = mayMove ? await call('topicSchemas', { topic }) : undefined;
+    const hasOwnEncoding = [key, value].some(({ stored, staysPlain }) => stored !== undefined || staysPlain);
+    const target = topic !== ownTopic && hasOwnEncoding ? await call('topicSchemas', { topic }) : undefined;
     const { query, body } = produceCallOf({ key, value: sentValue, headers: filled, partition }, target);
     if (compression !== 'none') query.set('compression', compression);
     if (partitioner !== undefined) query.set('partitioner', partitioner);

@@ -77,7 +77,8 @@ class AvroSchema implements ParsedSchema {
       records.find((type) => type.name.full === name) ??
       records.find((type) => [type.name, ...type.aliases].some((each) => each.simple === simple));
     if (found !== undefined) return found === root ? value : new Map([[found.name.full, value]]);
-    const remedy = "To convert it, remove the schema field of its line, or in the console, enter the schema's ID";
+    const remedy =
+      "To convert it, enter the schema's ID in the console, or remove the schema field from a command's input";
     throw new ValueError('', `is a ${quoted(name)}, but the schema has no such record. ${remedy}`);
   }
 

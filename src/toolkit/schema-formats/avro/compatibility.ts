@@ -86,13 +86,17 @@ class Comparison {
     const keys = isNamed(writer)
       ? [`${writer.kind} ${writer.name.simple}`, `${writer.kind} alias ${writer.name.full}`]
       : [writer.kind, ...(PROMOTIONS[writer.kind] ?? [])];
-    const positions = keys.flatMap((key) => index.get(key) ?? []).sort((a, b) => a - b);
-    this.#work.spend(positions.length, depth);
+    const fitting = new Set(keys.flatMap((key) => index.get(key) ?? []));
+    // Java also compares the fields of records with other names, where an alias may be ambiguous.
+    const fields = writer.kind === 'record' ? writer.fields : [];
+    const aliasing = fields.flatMap(({ name }) => index.get(`field ${name}`) ?? []);
+    const positions = [...fitting.union(new Set(aliasing))].sort((a, b) => a - b);
+    this.#work.spend(positions.length + fields.length, depth);
     let closest: readonly Finding[] | undefined;
     for (const position of positions) {
       const findings = this.compare(reader.branches[position]!, writer, depth);
       if (findings.length === 0) return findings;
-      closest ??= findings;
+      if (fitting.has(position)) closest ??= findings;
     }
     return closest ?? [{ rule: 'MISSING_UNION_BRANCH', reader, writer }];
   }
@@ -105,6 +109,8 @@ class Comparison {
     for (const [position, branch] of union.branches.entries()) {
       const names = isNamed(branch) ? [branch.name.simple, ...aliasNames(branch).map((name) => `alias ${name}`)] : null;
       const keys = names?.map((name) => `${branch.kind} ${name}`) ?? [branch.kind];
+      if (branch.kind === 'record')
+        for (const alias of branch.fields.flatMap(({ aliases }) => aliases)) keys.push(`field ${alias}`);
       this.#work.spend(keys.length, 0);
       for (const key of keys) if (index.get(key)?.push(position) === undefined) index.set(key, [position]);
     }

@@ -7,8 +7,10 @@ import {
   isNonFinite,
   LOST_DIGITS,
   losesDigitsAsDouble,
+  NANOS_PER_DAY,
   NativeBytes,
   NativeTime,
+  NativeUuid,
   NOT_UTF8,
   RoundedNumber,
   UUID,
@@ -70,7 +72,10 @@ function encodeTime(out: BinaryWriter, type: ScalarType, value: NativeTime): Mis
 }
 
 function encodeDuration(out: BinaryWriter, { duration, iso }: NativeTime): Mismatch | null {
-  const parts = duration === null ? [] : [duration.months, duration.days, duration.nanos / 1_000_000n];
+  const { months = 0n, days = 0n, nanos = 0n } = duration ?? {};
+  // Go and Java have no days in a duration, and the milliseconds overflow after 49 days.
+  const carried = nanos / 1_000_000n < 2n ** 32n ? 0n : nanos / NANOS_PER_DAY;
+  const parts = [months, days + carried, (nanos - carried * NANOS_PER_DAY) / 1_000_000n];
   if (duration === null || parts.some((part) => BigInt.asUintN(32, part) !== part)) {
     const expected = 'a duration whose months, days and milliseconds are each from 0 to 4294967295';
     return new Mismatch(() => `must be ${expected}, not ${quoted(iso)}`);
@@ -149,6 +154,7 @@ export function suggestion(typed: string, names: readonly string[]): string {
 /** Returns the contents of bytes or a fixed. In Avro's JSON form, each character of a string stands for one byte. */
 export function bytesOf(type: PrimitiveType | FixedType, value: Json, isDefault: boolean): Buffer | Mismatch {
   const size = type.kind === 'fixed' ? type.size : null;
+  if (value instanceof NativeUuid && size === value.utf8.length) return Buffer.from(value.utf8);
   if (value instanceof NativeBytes) return checkedBytes(type.decimal, value.bytes, size);
   if (type.decimal !== null && !isDefault) {
     if (typeof value !== 'string' && !(value instanceof JsonNumber)) return wrongShape(type, value);

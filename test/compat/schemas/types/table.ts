@@ -132,7 +132,7 @@ const AVRO: Row[] = [
   { type: ['string', DATE], ...date },
   { type: ['int', MILLIS], ...instant('1970-01-01T00:00:01Z') },
   { type: [DATE, MILLIS], ...instant('2025-01-31T00:00:00Z') },
-  { type: ['double', DECIMAL], ...decimal('12345678901234567890.10'), go: '"12345678901234567890.10"' },
+  { type: ['double', DECIMAL], ...decimal('12345678901234567890.10') },
   { type: ['string', fixed(16, 'uuid')], ...uuid, node: undefined },
   { type: ['bytes', logical('string', 'uuid')], ...uuid },
 

@@ -27,6 +27,12 @@ describe('the compatibility of Avro schemas', () => {
       ['R.b AMBIGUOUS_FIELD_ALIAS'],
       ['R.a READER_FIELD_MISSING_DEFAULT_VALUE'],
     ],
+    [
+      record('R', a, b),
+      [record('S', { ...b, aliases: ['a'] }), record('R', a, b)],
+      ['S.b AMBIGUOUS_FIELD_ALIAS'],
+      ['union NAME_MISMATCH', 'union.a READER_FIELD_MISSING_DEFAULT_VALUE'],
+    ],
     [record('x.R'), record('y.R'), [], []],
     [record('x.R'), { ...record('x.S'), aliases: ['R'] }, [], ['S NAME_MISMATCH']],
     [states('A'), states('A', 'B'), [], ['State MISSING_ENUM_SYMBOLS']],

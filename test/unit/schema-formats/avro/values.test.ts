@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { NativeTime, NativeUuid } from '../../../../src/toolkit/schema-formats/native-values.ts';
 import { avro, avroText, encoded, field, record, valueProblem } from '../../../support/avro.ts';
 
 const logical = (type: string, logicalType: string): object => ({ type, logicalType });
@@ -154,6 +155,13 @@ describe('an Avro value', () => {
     expect(valueProblem(() => encoded(avro(schema), nested('1')))).toContain(
       `value${'.child'.repeat(60)} must be null or`,
     );
+  });
+
+  it('carries a long duration into days, and takes the text of a UUID for 36 bytes', () => {
+    const duration = avro({ type: 'fixed', name: 'D', size: 12, logicalType: 'duration' });
+    expect(duration.encode(new NativeTime('PT1440H0.5S', '')).payload.toString('hex')).toBe('000000003c000000f4010000');
+    const id = '123e4567-e89b-12d3-a456-426614174000';
+    expect(`${avro({ type: 'fixed', name: 'I', size: 36 }).encode(new NativeUuid(id)).payload}`).toBe(id);
   });
 
   it('is refused if its defaults or its nesting are over a limit', () => {
