@@ -41,7 +41,7 @@ type description struct {
 }
 
 // The client writes all headers in base64, so it has no use for their other form. This test's keys and values are text.
-var unusedInputs = map[string][]string{"produce": {"headers.value", "keyBase64", "valueBase64"}}
+var unusedInputs = map[string][]string{"produce": {"headers.value", "keyBase64", "valueBase64", "typedKey", "typedValue"}}
 
 // CopyRecords returns only after the last step, which has no progress to report.
 var unusedOutputs = map[string][]string{"CopyRecords": {"cursor", "remaining"}}

@@ -117,13 +117,15 @@ def test_every_input_field_can_be_sent(description, operations, sent):
         if "requestBody" in operation:
             body = operation["requestBody"]["content"]["application/json"]["schema"]
             expected[name] |= {"records"} if name == "produce" else set(shape_of_schema(description, body))
+    # Only Go reads the logical forms.
+    expected["records"].remove("logical")
     assert dict(sent.fields) == expected
 
 
 def test_a_new_record_has_every_field(description):
     fields = description["components"]["schemas"]["NewRecord"]["properties"]
-    # Bytes in `key` and `value` stand for the Base64 fields.
-    assert {name.removesuffix("Base64") for name in fields} == set(NewRecord.__annotations__)
+    # Bytes in `key` and `value` stand for the Base64 fields, and the typed fields are the console's.
+    assert {name.removesuffix("Base64") for name in fields} - {"typedKey", "typedValue"} == set(NewRecord.__annotations__)
 
 
 def test_an_acl_rule_has_every_field(description, operations):

@@ -119,7 +119,7 @@ class ControlApiTest {
     kafka.produce("log", null, "four");
     RecordTail tail = kafka.tailRecords("log", new TailQuery(page.position()).open(List.of(new RecordAddress(0, 0))));
     assertEquals("four", new String(tail.records().get(0).value().bytes(), UTF_8));
-    assertEquals(new Content("dGg=", 5, true, null, null, null, null), kafka.recordAt("log", 0, 2, 2).value());
+    assertEquals(new Content("dGg=", 5, true, null, null, null, null, null), kafka.recordAt("log", 0, 2, 2).value());
     assertEquals(4, kafka.topicStatistics("log").records());
     assertTrue(kafka.topicStatistics("log").lastWriteTime().isAfter(Instant.EPOCH));
     assertEquals(1, kafka.records("log", new RecordQuery().partition(0).max(1).readUncommitted()).size());

@@ -97,6 +97,8 @@ class OpenApiTest {
     for (Call call : CALLS) {
       sent.computeIfAbsent(routeOf(call.request()), route -> new TreeSet<>()).addAll(call.request().fields());
     }
+    // Only Go reads the logical forms.
+    described.values().forEach(fields -> fields.remove("logical"));
     assertEquals(described.keySet(), sent.keySet());
     described.forEach((route, fields) -> assertEquals(fields, sent.get(route), route));
   }
@@ -230,7 +232,7 @@ class OpenApiTest {
     Fields topicCondition = WaitCondition.topic("name");
     topicCondition.set("group", "name");
     List<Object> samples = List.of("name", Duration.ZERO, Instant.EPOCH, 1, 1L, 1.0, true,
-        new Snapshot("id", 0, 0, 0), new RecordAddress(0, 0), NewRecord.of("1", "2"), new NewTopic("name"),
+        new Snapshot("id", 0, 0, 0, null), new RecordAddress(0, 0), NewRecord.of("1", "2"), new NewTopic("name"),
         new TailQuery("position"), Seek.toEarliest(), topicCondition, NewSchema.avro("text"), Trim.toLatest(),
         CopyOptions.to("name"), DeliveryCheck.from("name"), AclRule.allow("name"), new AclQuery("name", Acl.Operation.READ),
         new Acl("name", "*", Acl.Permission.ALLOW, Acl.Operation.READ, Acl.ResourceType.TOPIC, "*", Acl.PatternType.LITERAL));
