@@ -21,7 +21,7 @@ import type { CreatableTopicResult, TopicController, TopicVisibility } from './a
 import type { Handler } from './handler.ts';
 import { denialOf, perItem } from './pipeline/access.ts';
 import type { ClientQuotas } from './pipeline/client-quotas.ts';
-import { holdsOnCluster, splitByAccess } from './shared/item-access.ts';
+import { splitByCreation } from './shared/item-access.ts';
 
 const firstVersionWithStrictQuota = 6;
 
@@ -43,10 +43,7 @@ export function createTopicsHandler(services: {
 
       const { permissions } = context;
       const valid = request.topics.filter(({ name }) => !duplicates.has(name) && name !== CLUSTER_METADATA_TOPIC);
-      // The Create permission on the cluster is sufficient, even if an ACL denies Create on the topic.
-      const { allowed: topics, denied } = holdsOnCluster(permissions, 'CREATE')
-        ? { allowed: valid, denied: [] }
-        : splitByAccess(permissions, 'CREATE', 'TOPIC', valid, ({ name }) => name);
+      const { allowed: topics, denied } = splitByCreation(permissions, valid, ({ name }) => name);
 
       const results: CreatableTopicResult[] = [];
       if (topics.length > 0) {

@@ -18,7 +18,7 @@ import type { TopicController, TopicVisibility } from './admin/topic-controller.
 import type { Handler } from './handler.ts';
 import { denialOf, perItem } from './pipeline/access.ts';
 import type { ClientQuotas } from './pipeline/client-quotas.ts';
-import { holdsOnCluster } from './shared/item-access.ts';
+import { allowsEitherWay, holdsOnCluster } from './shared/item-access.ts';
 import type { MetadataView } from './shared/metadata-view.ts';
 
 export interface DeleteTopicsServices {
@@ -105,10 +105,9 @@ function resolveTopics(
   for (const name of names.repeated) invalid(name, ZERO_UUID, repeated);
   for (const topicId of ids.repeated) invalid(null, topicId, repeated);
 
-  // The Delete permission on the cluster is sufficient, even if an ACL denies Delete on the topic.
-  const mayDeleteAll = holdsOnCluster(permissions, 'DELETE');
-  const may = (operation: 'DESCRIBE' | 'DELETE', name: string): boolean =>
-    mayDeleteAll || permissions.allows(operation, 'TOPIC', name);
+  const mayDelete = (name: string): boolean => allowsEitherWay(permissions, 'DELETE', 'TOPIC', name);
+  const maySee = (name: string): boolean =>
+    holdsOnCluster(permissions, 'DELETE') || permissions.allows('DESCRIBE', 'TOPIC', name);
   const deny = (name: string | null, topicId: Uuid): void => {
     const { error, message } = denialOf('DELETE', 'TOPIC');
     responses.push(failure(name, topicId, error, message));
@@ -118,12 +117,12 @@ function resolveTopics(
   for (const topicId of ids.single) {
     const topic = topicsById.get(topicId);
     if (topic === undefined) responses.push(failure(null, topicId, 'UNKNOWN_TOPIC_ID', 'No topic has this id.'));
-    else if (may('DELETE', topic.name)) nameById.set(topicId, topic.name);
-    else deny(may('DESCRIBE', topic.name) ? topic.name : null, topicId);
+    else if (mayDelete(topic.name)) nameById.set(topicId, topic.name);
+    else deny(maySee(topic.name) ? topic.name : null, topicId);
   }
   for (const name of names.single) {
     const topic = topicsByName.get(name);
-    if (!may('DESCRIBE', name) || (topic !== undefined && !may('DELETE', name))) deny(name, ZERO_UUID);
+    if (!maySee(name) || (topic !== undefined && !mayDelete(name))) deny(name, ZERO_UUID);
     else if (topic === undefined) {
       // Programs match this sentence to ignore a repeated deletion, as Klaw's ConfluentCloudApiService does with its start.
       const message = 'This server does not host this topic-partition.';

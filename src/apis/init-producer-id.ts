@@ -13,11 +13,11 @@
 
 import type { TransactionCoordinator } from '../coordinator/transaction/transaction-coordinator.ts';
 import { CLUSTER_RESOURCE_NAME } from '../security/authorization/acl-types.ts';
-import type { Permissions } from '../security/authorization/permissions.ts';
 import { type ErrorName, errorCode } from '../wire/errors.ts';
 import { initProducerIdRequest, initProducerIdResponse } from '../wire/schema/init-producer-id.ts';
 import type { Handler } from './handler.ts';
 import { onResource, perItem } from './pipeline/access.ts';
+import { allowsEitherWay } from './shared/item-access.ts';
 
 export interface InitProducerIdServices {
   readonly transactions: Pick<TransactionCoordinator, 'initProducerId'>;
@@ -47,7 +47,10 @@ export function initProducerIdHandler(
 
     async handle(request, { apiVersion, clientId, permissions }) {
       const { transactionalId, transactionTimeoutMs, producerId, producerEpoch } = request;
-      if (transactionalId === null && !mayWriteIdempotently(permissions))
+      if (
+        transactionalId === null &&
+        !allowsEitherWay(permissions, 'IDEMPOTENT_WRITE', 'CLUSTER', CLUSTER_RESOURCE_NAME)
+      )
         return refused('CLUSTER_AUTHORIZATION_FAILED');
       if ((producerId === noProducerId) !== (producerEpoch === noProducerEpoch)) return refused('INVALID_REQUEST');
       const result = await services.transactions.initProducerId({
@@ -64,15 +67,4 @@ export function initProducerIdHandler(
 
     failed: (_request, error) => refused(error),
   };
-}
-
-/**
- * The Write permission on any topic is sufficient. Producers are idempotent by default (KIP-679), so they must work
- * without the separate IdempotentWrite permission.
- */
-function mayWriteIdempotently(permissions: Permissions): boolean {
-  return (
-    permissions.allowsOnAny('WRITE', 'TOPIC') ||
-    permissions.allows('IDEMPOTENT_WRITE', 'CLUSTER', CLUSTER_RESOURCE_NAME)
-  );
 }

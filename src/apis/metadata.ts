@@ -25,7 +25,7 @@ import type { SparedClients } from './evidence/spared-clients.ts';
 import type { Handler, RequestContext } from './handler.ts';
 import { perItem } from './pipeline/access.ts';
 import { authorizedOperations, clusterOperations, OPERATIONS_OMITTED } from './shared/authorized-operations.ts';
-import { holdsOnCluster } from './shared/item-access.ts';
+import { allowsEitherWay } from './shared/item-access.ts';
 import {
   aliveReplicas,
   controllerIdForClients,
@@ -200,7 +200,7 @@ function* requestedTopicsInSteps(
   for (const name of distinct) {
     if (!permissions.allows('DESCRIBE', 'TOPIC', name)) hidden.push({ errorCode: DENIED, name });
     else if (!createsTopics || topicsByName.has(name)) names.push(name);
-    else if (holdsOnCluster(permissions, 'CREATE') || permissions.allows('CREATE', 'TOPIC', name)) {
+    else if (allowsEitherWay(permissions, 'CREATE', 'TOPIC', name)) {
       names.push(name);
       if (topicNameProblem(name) === null && name !== CLUSTER_METADATA_TOPIC) {
         (services.autoTopicCreation.wasJustDeleted(name) ? justDeleted : creatable).push(name);

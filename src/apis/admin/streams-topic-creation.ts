@@ -14,7 +14,7 @@ import { STREAMS_STATUS, type StreamsStatus } from '../../coordinator/group/stre
 import { type ErrorName, errorName, KafkaError } from '../../wire/errors.ts';
 import type { RequestContext } from '../handler.ts';
 import type { ClientQuotas } from '../pipeline/client-quotas.ts';
-import { holdsOnCluster, splitByAccess } from '../shared/item-access.ts';
+import { splitByCreation } from '../shared/item-access.ts';
 import type { ClusterChanges } from './cluster-changes.ts';
 import type { CreatableTopic } from './topic-controller.ts';
 
@@ -63,13 +63,11 @@ export class StreamsTopicCreation {
   #start(missing: MissingStreamsTopics, context: RequestContext): string | null {
     const { permissions } = context;
     const names = missing.topics.map(({ name }) => name);
-    if (!holdsOnCluster(permissions, 'CREATE')) {
-      const { denied } = splitByAccess(permissions, 'CREATE', 'TOPIC', names, (name) => name);
-      if (denied.length > 0) {
-        const reason = `The client needs an ACL that allows CREATE on ${abbreviatedList(denied)}.`;
-        this.#report({ group: missing.groupId, topic: denied[0]!, error: 'TOPIC_AUTHORIZATION_FAILED', reason });
-        return reason;
-      }
+    const { denied } = splitByCreation(permissions, names, (name) => name);
+    if (denied.length > 0) {
+      const reason = `The client needs an ACL that allows CREATE on ${abbreviatedList(denied)}.`;
+      this.#report({ group: missing.groupId, topic: denied[0]!, error: 'TOPIC_AUTHORIZATION_FAILED', reason });
+      return reason;
     }
 
     const nowMs = this.#options.clock.monotonicMs();

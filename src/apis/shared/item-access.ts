@@ -40,3 +40,28 @@ export function visibleItems<T>(
 export function holdsOnCluster(permissions: Permissions, operation: Operation): boolean {
   return permissions.allowsSilently(operation, 'CLUSTER', CLUSTER_RESOURCE_NAME);
 }
+
+/**
+ * Decides the requests that a second permission also allows. Create or Delete on the cluster covers every topic, even if
+ * an ACL denies it there. Producers are idempotent by default (KIP-679), so Write on any topic covers IdempotentWrite.
+ */
+export function allowsEitherWay(
+  permissions: Permissions,
+  operation: Operation,
+  type: ResourceType,
+  name: string,
+): boolean {
+  const changesTopic = type === 'TOPIC' && (operation === 'CREATE' || operation === 'DELETE');
+  if (changesTopic && holdsOnCluster(permissions, operation)) return true;
+  if (operation === 'IDEMPOTENT_WRITE' && permissions.allowsOnAny('WRITE', 'TOPIC')) return true;
+  return permissions.allows(operation, type, name);
+}
+
+export function splitByCreation<T>(
+  permissions: Permissions,
+  items: readonly T[],
+  nameOf: (item: T) => string,
+): Split<T> {
+  const groups = Map.groupBy(items, (item) => allowsEitherWay(permissions, 'CREATE', 'TOPIC', nameOf(item)));
+  return { allowed: groups.get(true) ?? [], denied: groups.get(false) ?? [] };
+}

@@ -1,9 +1,16 @@
 /** Reports whether a principal may do something, and why. */
+import { allowsEitherWay } from '../../../apis/shared/item-access.ts';
 import { quoted } from '../../../base/phrases.ts';
 import { randomUuid } from '../../../base/uuid.ts';
 import { WILDCARD } from '../../../metadata/acl-binding.ts';
 import { AclIndex } from '../../../security/authorization/acl-index.ts';
-import { displayName, REPLACED_BY_FUNCTION } from '../../../security/authorization/acl-types.ts';
+import {
+  displayName,
+  OPERATION_CODES,
+  REPLACED_BY_FUNCTION,
+  RESOURCE_TYPE_CODES,
+} from '../../../security/authorization/acl-types.ts';
+import type { Permissions } from '../../../security/authorization/permissions.ts';
 import { type AccessQuery, type Verdict, verdictOfAcls } from '../../../security/authorization/verdict.ts';
 import type { ClientSession } from '../../client/client-session.ts';
 import { invalid, TestkitError } from '../../public/errors.ts';
@@ -14,14 +21,21 @@ import { canonicalAddress, principalOf, resourceNoun, resourcePhrase, resourcesO
 import { describeAcls } from './acls.ts';
 
 const ALLOW_IF_NO_ACL = 'allow.everyone.if.no.acl.found';
+const NO_AUTHORIZER: Verdict = { allowed: true, reason: 'no-authorizer' };
 
 /** Asks the broker's own authorizer. */
 export function checkWithAuthorizer({ cluster: { home }, caller }: Session, given: AclQuery): AclDecision {
   const query = accessQuery(given);
   const { clientListenerName, interBrokerListenerName } = home.config;
   const listener = caller === 'owner' ? (clientListenerName ?? interBrokerListenerName) : caller.listenerName;
-  const verdict = home.authorizer.explain?.({ ...query, listener });
-  return decisionOf(query, verdict ?? { allowed: true, reason: 'no-authorizer' });
+  const { explain } = home.authorizer;
+  const client = { principal: query.principal, clientAddress: query.host, listenerName: listener };
+  return decide(query, {
+    verdictOf: (asked) => explain?.call(home.authorizer, { ...asked, listener }) ?? NO_AUTHORIZER,
+    allowsOnAny: (...asked) =>
+      explain !== undefined &&
+      home.permissionsOf({ ...client, securityProtocol: 'PLAINTEXT', localHost: '' }).allowsOnAny(...asked),
+  });
 }
 
 /** Applies the authorizer's rules to the ACLs that the broker lists. The message says what else could decide. */
@@ -30,18 +44,43 @@ export async function checkWithListedAcls({ client, random }: ClientSession, giv
   const { resourceType, resourceName } = query;
   const index = new AclIndex();
   try {
-    const acls = await client.retrying(() => describeAcls(client, { resourceType, resourceName }));
-    for (const acl of acls) index.set(randomUuid(random), acl);
+    const other = query.operation === 'IDEMPOTENT_WRITE' ? 'TOPIC' : 'CLUSTER';
+    for (const filter of [{ resourceType, resourceName }, { resourceType: other }] as const)
+      for (const acl of await client.retrying(() => describeAcls(client, filter))) index.set(randomUuid(random), acl);
   } catch (error) {
     if (!(error instanceof TestkitError) || error.kafkaError !== 'SECURITY_DISABLED') throw error;
     if (error.message.includes(REPLACED_BY_FUNCTION)) throw error;
-    return decisionOf(query, { allowed: true, reason: 'no-authorizer' });
+    return decisionOf(query, query, NO_AUTHORIZER);
   }
   const verdict = verdictOfAcls(index, query, false);
   const isUnprotected = verdict.reason === 'no-acl' && !verdict.resourceHasAcls;
   const settings = isUnprotected ? `super.users or ${ALLOW_IF_NO_ACL}` : 'super.users';
-  const caveat = ` The Kafka protocol does not reveal ${settings}, which could still allow it.`;
-  return decisionOf(query, verdict, verdict.allowed ? '' : caveat);
+  const decision = decide(query, {
+    verdictOf: (asked) => verdictOfAcls(index, asked, false),
+    allowsOnAny: (operation, type) => index.allowsOnAny(query, RESOURCE_TYPE_CODES[type], OPERATION_CODES[operation]),
+  });
+  const caveat = `The Kafka protocol does not reveal ${settings}, which could still allow it.`;
+  return decision.allowed ? decision : { ...decision, message: `${decision.message} ${caveat}` };
+}
+
+/** Runs the handlers' own check, in which the last question decides. */
+function decide(
+  query: AccessQuery,
+  { verdictOf, allowsOnAny }: Pick<Permissions, 'allowsOnAny'> & { verdictOf(query: AccessQuery): Verdict },
+): AclDecision {
+  const own = verdictOf(query);
+  if (own.allowed) return decisionOf(query, query, own);
+
+  let last: AccessQuery | undefined;
+  const allows: Permissions['allows'] = (operation, resourceType, resourceName) => {
+    last = { ...query, operation, resourceType, resourceName };
+    return verdictOf(last).allowed;
+  };
+  const permissions = { isEnforced: true, allows, allowsSilently: allows, allowsOnAny };
+  allowsEitherWay(permissions, query.operation, query.resourceType, query.resourceName);
+  if (last !== undefined) return decisionOf(query, last, verdictOf(last));
+  const message = `${query.principal} may write idempotently, because Write on any topic is sufficient for that.`;
+  return { allowed: true, reason: own.reason === 'no-acl' ? 'acl' : own.reason, acl: null, message };
 }
 
 function accessQuery({ principal, operation, host = '127.0.0.1', ...resources }: AclQuery): AccessQuery {
@@ -54,14 +93,17 @@ function accessQuery({ principal, operation, host = '127.0.0.1', ...resources }:
   return { principal: principalOf(principal), host: address, operation, ...resource };
 }
 
-function decisionOf(query: AccessQuery, verdict: Verdict, caveat = ''): AclDecision {
+function decisionOf(query: AccessQuery, deciding: AccessQuery, verdict: Verdict): AclDecision {
   const { allowed, reason } = verdict;
+  const isThroughCluster = deciding.resourceType !== query.resourceType;
+  const limit = query.operation === 'DELETE' ? ', but not the deletion of their records' : '';
+  const caveat = isThroughCluster ? ` That permission on the cluster covers all topics${limit}.` : '';
   const outcome = `${query.principal} is ${allowed ? 'allowed' : 'denied'} ${displayName(query.operation)}`;
   return {
     allowed,
     reason,
     acl: verdict.reason === 'acl' ? aclOf(verdict.acl) : null,
-    message: `${outcome} on ${resourcePhrase(query)}, because ${causeOf(query, verdict)}.${caveat}`,
+    message: `${outcome} on ${resourcePhrase(query)}, because ${causeOf(deciding, verdict)}.${caveat}`,
   };
 }
 

@@ -8,6 +8,7 @@ import { addAcls } from '../../../../src/toolkit/control-api/security/acls.ts';
 import { checkWithListedAcls } from '../../../../src/toolkit/control-api/security/check-acl.ts';
 import { inSession } from '../../../../src/toolkit/control-api/session.ts';
 import { clientCli } from '../../../support/clients/client-cli.ts';
+import { asAdmin } from '../../../support/clients/secured-client.ts';
 import { fc } from '../../../support/seeded-check.ts';
 import { planOfOptions } from '../../../support/start-plan.ts';
 
@@ -88,6 +89,39 @@ test.each([false, true])(
     ]);
   },
 );
+
+test('allows what a second permission covers, as the handlers do', async () => {
+  const [admin, bob] = ['admin', 'bob'].map((username) => ({ username, password: 'x' }));
+  const broker = await Broker.start({ port: 0, ephemeral: true, users: [admin, bob], acl: true });
+  onTestFinished(() => broker.stop());
+  await broker.addAcls([
+    { principal: 'bob', cluster: true, operation: 'ALL' },
+    { principal: 'bob', topic: 'orders', permission: 'DENY', operations: ['CREATE', 'DELETE'] },
+    { principal: 'eve', topic: 'orders', operation: 'WRITE' },
+  ]);
+  for (const operation of ['CREATE', 'DELETE'] as const) {
+    const decision = await broker.checkAcl({ principal: 'bob', operation, topic: 'orders' });
+    expect(decision).toMatchObject({ allowed: true, acl: { resourceType: 'CLUSTER' } });
+    expect(await broker.checkAcl({ principal: 'eve', operation, topic: 'orders' })).toMatchObject({ allowed: false });
+  }
+  await asAdmin(broker.bootstrapServers, { user: bob }, async (client) => {
+    await client.createTopics({ topics: [{ topic: 'orders' }], waitForLeaders: false });
+    await client.deleteTopics({ topics: ['orders'] });
+  });
+
+  const ottla = clientCli('-b', broker.bootstrapServers, '--user', 'admin:x');
+  for (const [line, allowed] of [
+    ['bob --operation delete --topic orders', true],
+    ['eve --operation idempotent-write --cluster', true],
+    ['kim --operation idempotent-write --cluster', false],
+  ] as const) {
+    expect(JSON.parse((await ottla(`acls check --principal ${line} --json`)).stdout), line).toMatchObject({ allowed });
+  }
+  for (const principal of ['eve', 'kim']) {
+    const { allowed } = await broker.checkAcl({ principal, operation: 'IDEMPOTENT_WRITE', cluster: true });
+    expect(allowed).toBe(principal === 'eve');
+  }
+});
 
 test('asks the authorizer function, whose denials have no command', async () => {
   const broker = await Broker.start({
