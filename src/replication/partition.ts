@@ -21,6 +21,7 @@ import type { LogConfig } from '../log/log-config.ts';
 import type { TopicMetrics } from '../metrics/topic-metrics.ts';
 import type { ErrorName } from '../wire/errors.ts';
 import { AdvancedBytes } from './advanced-bytes.ts';
+import { Arrivals } from './arrivals.ts';
 import { type FollowerFetch, FollowerProgress } from './follower-progress.ts';
 import type {
   AppendOrigin,
@@ -146,6 +147,7 @@ export class Partition {
   #listeners = NO_LISTENERS;
   #watchers: Set<() => void> | null = null;
   readonly #advancedBytes = new AdvancedBytes();
+  readonly arrivals = new Arrivals();
   #watchedWrite: Promise<void> | null = null;
   /**
    * On a follower, this field and the next hold the offsets that the leader last reported. The local log may not have
@@ -301,6 +303,7 @@ export class Partition {
     });
     if (result.kind === 'appended') {
       this.#advancedBytes.appended(result.lastOffset + 1, result.sizeInBytes);
+      this.arrivals.appended(result.firstOffset, nowMs);
       this.metrics.appended(result.lastOffset - result.firstOffset + 1, result.sizeInBytes);
       this.#watchWrite(result.written);
     } else {
@@ -460,6 +463,7 @@ export class Partition {
     const result = this.log.appendAsFollower(records, this.#state.leaderEpoch);
     if (result.kind === 'appended' && result.sizeInBytes > 0) {
       this.#advancedBytes.appended(result.lastOffset + 1, result.sizeInBytes);
+      this.arrivals.appended(result.firstOffset, this.#nowMs());
       this.metrics.replicated(result.sizeInBytes);
       this.#watchWrite(result.written);
     }

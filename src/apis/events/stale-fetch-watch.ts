@@ -8,7 +8,8 @@ import type { EventSink } from '../../base/event-log.ts';
 import { partitionName, plain, text } from '../../base/event-text.ts';
 import { evictOldest } from '../../base/evict-oldest.ts';
 import type { FetchPartition } from '../../replication/fetch-records.ts';
-import { type Client, rejectionEvent } from './response-observer.ts';
+import type { RequestContext } from '../handler.ts';
+import { rejectionEvent } from './response-observer.ts';
 
 export type StaleFetchError = 'UNKNOWN_TOPIC_ID' | 'UNKNOWN_LEADER_EPOCH';
 
@@ -29,7 +30,7 @@ export class StaleFetchWatch {
     this.#clock = clock;
   }
 
-  failed(fetch: FetchPartition, error: StaleFetchError, client: Client): void {
+  failed(fetch: FetchPartition, error: StaleFetchError, client: RequestContext): void {
     const { topic, topicId, partition, currentLeaderEpoch: leaderEpoch } = fetch;
     const nowMs = this.#clock.monotonicMs();
     const stale = error === 'UNKNOWN_TOPIC_ID' ? topicId : `${topic} ${partition} ${leaderEpoch}`;
@@ -56,6 +57,8 @@ export class StaleFetchWatch {
             predicate: text`keeps fetching ${partitionName(topic, partition)} with leader epoch ${leaderEpoch}, which this broker does not know; ${advice}`,
             subject: { topic, partition, leaderEpoch },
           };
-    this.#events.report(rejectionEvent({ ...rejection, error }, client));
+    this.#events.report(
+      rejectionEvent({ ...rejection, error, details: { connectionId: client.connection.connectionId } }, client),
+    );
   }
 }

@@ -14,6 +14,7 @@ import type { RequestContext } from '../handler.ts';
 export const HABITS_MAX = 2000;
 export const SAMPLES_MAX = 100;
 export const SAMPLE_BYTES_MAX = 2 * 1024 * 1024;
+const PRINCIPALS_MAX = 10;
 /** After a topic has grown, a client may use the old partition count for the default of `metadata.max.age.ms`. */
 const STALE_METADATA_MS = 300_000;
 
@@ -48,6 +49,7 @@ export interface Habit {
   } | null;
   firstWriteMs: number | null;
   lastWriteMs: number;
+  readonly lastWriteMsByPrincipal: Record<string, number>;
   firstKafkajsJoinMs: number | null;
   /** Up to two groups in which it committed offsets, which is enough to know whether there is only one. */
   readonly groups: string[];
@@ -107,6 +109,9 @@ export class ClientHabits {
     habit.wrote = true;
     habit.firstWriteMs ??= client.receivedAtMs;
     habit.lastWriteMs = client.receivedAtMs;
+    const [byPrincipal, { principal }] = [habit.lastWriteMsByPrincipal, client.connection];
+    if (byPrincipal[principal] !== undefined || Object.keys(byPrincipal).length < PRINCIPALS_MAX)
+      byPrincipal[principal] = client.receivedAtMs;
     habit.produceVersion = client.apiVersion;
     habit.wroteWithAcks0 ||= acks === 0;
     habit.wroteWithAcks1 ||= acks === 1;
@@ -208,6 +213,7 @@ function newHabit({ clientId, topicId, softwareName }: Pick<Habit, 'clientId' | 
     autoCreation: null,
     firstWriteMs: null,
     lastWriteMs: 0,
+    lastWriteMsByPrincipal: {},
     firstKafkajsJoinMs: null,
     groups: [],
     transactionGroups: [],

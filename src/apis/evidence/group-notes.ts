@@ -68,6 +68,8 @@ export interface MemberNote {
   mustRejoin?: boolean;
   /** Null if the subscription is unknown, too long or a pattern. */
   topics: readonly string[] | null;
+  /** The connection on which a client that is no member did not find its `topics`. */
+  topicsFate?: ConnectionFate | undefined;
   /** The subscribed topics of which it has ever held a partition. */
   heldTopics: readonly string[];
   /** The partitions whose offsets one connection has looked up, although they did not exist. */
@@ -93,6 +95,7 @@ export interface OutsideCommit {
 
 /** The latest new connection of a client that got metadata, which shows that its protocol and credentials were accepted. */
 export interface Login extends NotedClient {
+  readonly firstMs: number;
   readonly timeMs: number;
 }
 
@@ -123,6 +126,8 @@ export class GroupNotes {
   /** When a client last deleted each group. Its notes stay, so that its fetches do not look like those without a group. */
   readonly deletions = new Map<string, number>();
   readonly logins = new Map<string, Login>();
+  /** When `explain` first saw a share group at an offset of a partition. */
+  readonly shareOffsets = new Map<string, number>();
   /** When a producer first initialized each transactional ID. */
   readonly transactionalIds = new Map<string, number>();
   /** The findings that the log has shown. */
@@ -180,8 +185,9 @@ export class GroupNotes {
     const { fate } = context.connection;
     if (fate === undefined || this.#loggedIn.has(fate)) return;
     this.#loggedIn.add(fate);
-    const login = { ...notedClient(context), timeMs: context.receivedAtMs };
-    addBounded(this.logins, `${login.host} ${login.clientId}`, login, MEMBERS_MAX);
+    const [client, timeMs] = [notedClient(context), context.receivedAtMs];
+    const key = `${client.host} ${client.principal} ${client.clientId}`;
+    addBounded(this.logins, key, { ...client, firstMs: this.logins.get(key)?.firstMs ?? timeMs, timeMs }, MEMBERS_MAX);
   }
 
   initialized({ receivedAtMs }: RequestContext, transactionalId: string): void {

@@ -168,7 +168,8 @@ export function groupObservers(
   const lookedUp = ({ connection }: RequestContext, news: NonNullable<ReturnType<typeof lookups.get>>): void => {
     const lookup = { ...lookups.get(connection), ...news };
     lookups.set(connection, lookup);
-    if (lookup.note && lookup.missing) lookup.note.topics = lookup.missing;
+    if (lookup.note && lookup.missing)
+      Object.assign(lookup.note, { topics: lookup.missing, topicsFate: connection.fate });
   };
 
   const administered = (context: RequestContext): void => {

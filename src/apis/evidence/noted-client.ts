@@ -7,6 +7,7 @@ export interface NotedClient {
   readonly clientId: string;
   readonly host: string;
   readonly softwareName: string;
+  readonly principal?: string;
 }
 
 const OWN_CONSUMERS: readonly (string | null)[] = ['ottla-consume', 'console-consumer'];
@@ -23,6 +24,7 @@ export function notedClient({ clientId, connection }: RequestContext): NotedClie
     clientId: fieldText(clientId ?? ''),
     host: connection.clientAddress,
     softwareName: fieldText(connection.clientSoftwareName),
+    principal: fieldText(connection.principal),
   };
 }
 

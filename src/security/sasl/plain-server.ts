@@ -23,7 +23,7 @@ export function plainIdentity(
   const expected = passwords.get(userName);
   // The comparison also runs for an unknown user, so that the response time does not reveal which users exist.
   const isMatch = isSameSecret(password, expected ?? '');
-  if (expected === undefined) throw invalidCredentials(`unknown user ${loggedName(userName)}`);
-  if (!isMatch) throw invalidCredentials(`wrong password for user ${loggedName(userName)}`);
+  if (expected === undefined) throw invalidCredentials(`unknown user ${loggedName(userName)}`, userName);
+  if (!isMatch) throw invalidCredentials(`wrong password for user ${loggedName(userName)}`, userName);
   return { principal: `User:${userName}` };
 }

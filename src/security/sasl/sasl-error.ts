@@ -8,6 +8,8 @@ export class SaslError extends Error {
   override name = 'SaslError';
   /** The error message that is sent to the client. It may contain less detail than the logged message. */
   readonly clientMessage: string;
+  /** The name for which the credentials were wrong. */
+  user?: string | undefined;
 
   constructor(message: string, clientMessage = `Authentication failed: ${message}.`) {
     super(message);
@@ -16,8 +18,10 @@ export class SaslError extends Error {
 }
 
 /** The client gets the same text for every cause, so that the text does not reveal which users exist. */
-export function invalidCredentials(cause: string): SaslError {
-  return new SaslError(cause, 'Authentication failed: the user name or the password is wrong.');
+export function invalidCredentials(cause: string, user?: string): SaslError {
+  return Object.assign(new SaslError(cause, 'Authentication failed: the user name or the password is wrong.'), {
+    user,
+  });
 }
 
 export function foreignAuthorizationId(userName: string): SaslError {

@@ -73,6 +73,7 @@ interface Attempt {
 export interface LoginAttempt {
   clientId?: string | null;
   mechanism?: string;
+  user?: string | undefined;
   error?: ErrorName;
   cause?: 'session-expired' | 'renewal-refused' | 'repeated-nonce';
   setting?: string | undefined;
@@ -293,6 +294,7 @@ export class SaslSession {
       if (step.identity !== undefined) sessionLifetimeMs = this.#logIn(step.identity, attempt);
     } catch (error) {
       this.attempt.error = 'SASL_AUTHENTICATION_FAILED';
+      if (error instanceof SaslError) this.attempt.user = error.user;
       const clientMessage =
         error instanceof SaslError ? error.clientMessage : "Authentication failed. See the broker's log for the cause.";
       return this.#fail(

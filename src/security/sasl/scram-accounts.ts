@@ -63,7 +63,7 @@ export class ScramAccounts {
     if (password !== undefined) return { credential: await this.#derive(`user ${name}`, password), identity };
     const bootstrap = this.#hasMetadata() ? [] : this.#sources.bootstrapCredentials();
     const credential = bootstrap.findLast((each) => each.name === name && each.mechanism === this.#mechanism.type);
-    if (credential === undefined) throw invalidCredentials(`unknown user ${loggedName(name)}`);
+    if (credential === undefined) throw invalidCredentials(`unknown user ${loggedName(name)}`, name);
     const isRevoked = (): boolean =>
       this.#hasMetadata() && this.stored(name)?.storedKey.equals(credential.storedKey) !== true;
     return { credential, identity: { ...identity, isRevoked } };

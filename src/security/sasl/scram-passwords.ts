@@ -15,7 +15,7 @@ export function scramPasswordCheck(mechanism: ScramMechanism, accounts: ScramAcc
     });
     const { storedKey } = await deriveScramKeys(mechanism, password, credential);
     if (!isSameSecret(storedKey, credential.storedKey)) {
-      throw invalidCredentials(`wrong password for user ${loggedName(userName)}`);
+      throw invalidCredentials(`wrong password for user ${loggedName(userName)}`, userName);
     }
     return { ...identity, isRevoked: () => accounts.stored(userName) !== stored || identity.isRevoked?.() === true };
   };

@@ -52,7 +52,10 @@ export function scramExchange(mechanism: ScramMechanism, accounts: ScramAccounts
       // final message, and log in long after its credential was changed or deleted.
       const { credential: current, identity } = await findAccount();
       if (!isClientProofValid(mechanism, { storedKey: current.storedKey, proof }, transcript)) {
-        throw invalidCredentials(`wrong password for ${isToken ? 'delegation token' : 'user'} ${loggedName(userName)}`);
+        throw invalidCredentials(
+          `wrong password for ${isToken ? 'delegation token' : 'user'} ${loggedName(userName)}`,
+          isToken ? undefined : userName,
+        );
       }
       const serverFinal = formatServerFinal(serverSignature(mechanism, credential.serverKey, transcript));
       return { challenge: Buffer.from(serverFinal), identity, repeatsNonce };

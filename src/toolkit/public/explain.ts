@@ -10,6 +10,7 @@ export type FindingCause =
   | 'no-members'
   | 'not-fetching'
   | 'not-committing'
+  | 'behind'
   | 'deleted-unread'
   | 'rebalancing'
   | 'no-leader'

@@ -46,6 +46,8 @@ export interface FlowRead {
   readonly committed: number | null;
   /** The number of partitions in that sum. Sums of different partitions give no rate. */
   readonly partitionCount: number;
+  /** It is true if the group has stood still with lag in a partition for some time, and absent otherwise. */
+  readonly behind?: boolean;
 }
 
 /** A group in the overview. */

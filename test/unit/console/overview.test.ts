@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { itemsOf } from '../../../src/toolkit/console/overview/items.ts';
 import { layOut } from '../../../src/toolkit/console/overview/layout.ts';
-import { ratesOf as ratesWith, standstillsOf, withSample } from '../../../src/toolkit/console/overview/rates.ts';
+import { ratesOf, withSample } from '../../../src/toolkit/console/overview/rates.ts';
 import { COLUMN_ITEMS_MAX, select } from '../../../src/toolkit/console/overview/selection.ts';
 import { distinctParts } from '../../../src/toolkit/console/overview/short-names.ts';
 import { steadyLayout } from '../../../src/toolkit/console/overview/steady-layout.ts';
@@ -34,7 +34,7 @@ const producer = (clientId: string, name: string, groups: string[] = []): FlowCl
 });
 const stuck = (id: string) =>
   ({ cause: 'stuck-at-record', problem: true, message: '', remedy: '', group: id }) as const;
-const ratesOf = (history: Overview[]) => ratesWith(history, history.reduce(standstillsOf, new Map()));
+
 const items = (parts: Partial<Overview>) => itemsOf(overview(parts), ratesOf([overview(parts)]));
 const names = (list: readonly { name: string }[]) => list.map(({ name }) => name);
 const PLAIN = { search: '', showsIdle: false, showsInternal: false };
@@ -94,31 +94,19 @@ it("puts a pipeline's stages in order, and centres a topic between its groups", 
   expect([rowCount, edges.length]).toEqual([4, 4]);
 });
 
-it('counts a group as moving only if it commits, and marks it once it has stood still for a while', () => {
+it('counts a group as moving only if it commits, and marks one that the broker finds behind', () => {
+  const behind = (time: number) => ({ topic: 'a', lag: 5, committed: time, partitionCount: 3, behind: true });
   const at = (time: number) =>
-    overview({ time, topics: [topic('a', { records: time })], groups: [group('hung', 'a'), group('fine', 'a', time)] });
-  const after = (time: number) => itemsOf(at(time), ratesOf([at(0), at(time)])).consumers;
-  const fine = { mark: null, movingTopics: ['a'] };
-  expect(after(4000)).toMatchObject([{ mark: null, movingTopics: [] }, fine]);
-  expect(after(12_000)).toMatchObject([{ mark: 'Behind', hasProblem: false, movingTopics: [] }, fine]);
-});
-
-it('gives Kafka Streams a longer time before it marks it', () => {
-  const at = (time: number) =>
-    overview({ time, topics: [topic('a')], groups: [{ ...group('app', 'a'), streams: true }] });
-  const markAt = (time: number) => itemsOf(at(time), ratesOf([at(0), at(time)])).consumers[0].mark;
-  expect([markAt(60_000), markAt(62_000)]).toEqual([null, 'Behind']);
-});
-
-it('steadily marks a group whose consumer keeps crashing, but not one that had ended before', () => {
-  const marksWith = (memberCounts: number[]) => {
-    const history = memberCounts.map((memberCount, index) =>
-      overview({ time: index * 10_000, topics: [topic('a')], groups: [{ ...group('app', 'a'), memberCount }] }),
-    );
-    return history.map((latest, index) => itemsOf(latest, ratesOf(history.slice(0, index + 1))).consumers[0].mark);
-  };
-  expect(marksWith([1, 0, 0, 1, 0])).toEqual([null, 'Behind', 'Behind', 'Behind', 'Behind']);
-  expect(marksWith([0, 0, 0])).toEqual([null, null, null]);
+    overview({
+      time,
+      topics: [topic('a', { records: time })],
+      groups: [group('hung', 'a'), group('fine', 'a', time), { ...group('stuck', 'a'), topics: [behind(time)] }],
+    });
+  expect(itemsOf(at(4000), ratesOf([at(0), at(4000)])).consumers).toMatchObject([
+    { mark: null, movingTopics: [] },
+    { mark: null, movingTopics: ['a'] },
+    { mark: 'Behind', hasProblem: false, waitingTopics: ['a'] },
+  ]);
 });
 
 it('does not count a seek as traffic', () => {

@@ -11,6 +11,7 @@ const RARE_FINDINGS_MAX = 3;
 /** Most tests that pass leave one of these notes, so a few words describe any number of them. */
 const COMMON_PREDICATES: { readonly [cause in FindingCause]?: string } = {
   'not-committing': 'fetched records without committing them',
+  behind: 'left records uncommitted',
   'no-members': 'have no members',
   unknown: 'show no known cause',
   'caught-up': 'have nothing left to read',

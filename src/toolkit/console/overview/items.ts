@@ -51,9 +51,6 @@ const PROBLEM_MARKS: Readonly<Record<string, string>> = {
   rebalancing: 'Rebalancing',
 };
 
-/** These notes say that a partition stands still, even if the group advances in the topic's other partitions. */
-const STANDSTILLS: readonly Finding['cause'][] = ['stuck-at-record', 'not-fetching'];
-
 /** The findings of a folded group appear only on its own page. */
 export function unfolded({ foldedGroups }: Overview, findings: readonly Finding[] = []): Finding[] {
   const folded = new Set<Finding['group']>(foldedGroups);
@@ -92,11 +89,12 @@ export function itemsOf(overview: Overview, rates: Rates, order: WriteOrder = wr
     const isActive = (group.memberCount ?? 0) > 0;
     const keyOf = (topic: string): string => readKey({ group: group.id, topic });
     const movingTopics = topics.filter((topic) => rates.reads.get(keyOf(topic)));
-    const notes = allNotes.filter((each) => each.group === group.id && each.cause !== 'no-members' && !isHealthy(each));
-    const isWaiting = (topic: string): boolean =>
-      (!folded.has(group.id) && rates.stalled.has(keyOf(topic))) ||
-      notes.some((note) => note.topic === topic && (STANDSTILLS.includes(note.cause) || !movingTopics.includes(topic)));
-    const waitingTopics = own.length > 0 ? [] : topics.filter(isWaiting);
+    const notes = allNotes.filter(
+      (each) =>
+        each.group === group.id && !isHealthy(each) && (each.cause !== 'no-members' || each.offset !== undefined),
+    );
+    const isMarked = own.length === 0 && !folded.has(group.id);
+    const waitingTopics = isMarked ? group.topics.flatMap(({ topic, behind }) => (behind ? topic : [])) : [];
     const mildMark = waitingTopics.length > 0 ? 'Behind' : inputMark;
     return {
       ...{ key: `group ${group.id}`, kind: 'group', name: group.id, topics, isActive, movingTopics, waitingTopics },

@@ -12,7 +12,7 @@ import { formatCount, plural } from '../ui/format.ts';
 import { Empty, Loaded, Notice, Page } from '../ui/layout.tsx';
 import { type Items, itemsOf, unfolded } from './items.ts';
 import { Picture } from './picture.tsx';
-import { ratesOf, type Standstills, standstillsOf, withSample } from './rates.ts';
+import { ratesOf, withSample } from './rates.ts';
 import { select } from './selection.ts';
 import { type WriteOrder, writeOrderOf } from './write-order.ts';
 
@@ -21,14 +21,12 @@ const PROBLEMS_SHOWN = 2;
 
 export function OverviewView(): JSX.Element {
   const history = useRef<readonly Overview[]>([]);
-  const standstills = useRef<Standstills>(new Map());
   const order = useRef<WriteOrder>(new Map());
   const polled = usePoll(
     async (signal) => {
       const overview = await call('overview', {}, signal);
       history.current = withSample(history.current, overview);
-      standstills.current = standstillsOf(standstills.current, overview);
-      const rates = ratesOf(history.current, standstills.current);
+      const rates = ratesOf(history.current);
       order.current = writeOrderOf(overview, rates, order.current);
       return { overview, items: itemsOf(overview, rates, order.current) };
     },

@@ -6,12 +6,7 @@ export interface Rates {
   readonly groups: ReadonlyMap<string, number>;
   /** The rate of each group in each topic, by `readKey`. */
   readonly reads: ReadonlyMap<string, number>;
-  /** The `readKey` of each group and topic with a lag and no commit for some time, in which the group had members. */
-  readonly stalled: ReadonlySet<string>;
 }
-
-/** For each `readKey` with a lag, the time since which its offsets have not changed. */
-export type Standstills = ReadonlyMap<string, { sinceMs: number; committed: number | null; hadMembers: boolean }>;
 
 export function readKey({ group, topic }: { group: string; topic: string }): string {
   return `${topic} ${group}`;
@@ -19,9 +14,6 @@ export function readKey({ group, topic }: { group: string; topic: string }): str
 
 /** Many clients commit every five seconds, so a shorter window would make their groups seem to stop and start. */
 const WINDOW_MS = 15_000;
-const STALLED_MS = 10_000;
-/** Kafka Streams commits every thirty seconds, and may miss one commit. */
-const STREAMS_STALLED_MS = 62_000;
 
 /** Returns the overviews that the next rates need, oldest first. */
 export function withSample(history: readonly Overview[], latest: Overview): Overview[] {
@@ -30,19 +22,7 @@ export function withSample(history: readonly Overview[], latest: Overview): Over
   return [...(recent.length > 0 ? recent : earlier.slice(-1)), latest];
 }
 
-/** A consumer that keeps crashing is a member only now and then, so a standstill outlasts its members. */
-export function standstillsOf(earlier: Standstills, latest: Overview): Standstills {
-  const behind = readsOf(latest).filter(({ lag }) => lag);
-  return new Map(
-    behind.map(({ key, committed, group }) => {
-      const known = earlier.get(key);
-      const { sinceMs = latest.time, hadMembers = false } = known?.committed === committed ? known : {};
-      return [key, { sinceMs, committed, hadMembers: hadMembers || (group.memberCount ?? 0) > 0 }];
-    }),
-  );
-}
-
-export function ratesOf(history: readonly Overview[], standstills: Standstills): Rates {
+export function ratesOf(history: readonly Overview[]): Rates {
   const [topics, groups, reads] = [new Map<string, number>(), new Map<string, number>(), new Map<string, number>()];
   const latest = history.at(-1)!;
   // A seek, or the first known offset of a partition, changes a sum without any read.
@@ -66,17 +46,7 @@ export function ratesOf(history: readonly Overview[], standstills: Standstills):
   for (const { key, group } of readsOf(latest)) {
     if (reads.has(key)) groups.set(group.id, (groups.get(group.id) ?? 0) + reads.get(key)!);
   }
-  return { topics, groups, reads, stalled: stalledReads(latest, standstills) };
-}
-
-function stalledReads(latest: Overview, standstills: Standstills): Set<string> {
-  const stalled = readsOf(latest).filter(({ key, group }) => {
-    const standstill = standstills.get(key);
-    return (
-      standstill?.hadMembers && latest.time - standstill.sinceMs >= (group.streams ? STREAMS_STALLED_MS : STALLED_MS)
-    );
-  });
-  return new Set(stalled.map(({ key }) => key));
+  return { topics, groups, reads };
 }
 
 function readsOf({ groups }: Overview): (FlowRead & { group: FlowGroup; key: string })[] {

@@ -1,9 +1,11 @@
 /** Finds the topics of a group that have no records, and the topics that may have been meant instead. */
+import type { MemberNote } from '../../../apis/evidence/group-notes.ts';
+import { omitsMissingTopics } from '../../../base/client-traits.ts';
 import { closestName } from '../../../base/closest-name.ts';
 import { isInternalTopic } from '../../../base/topic-name.ts';
 import { locate, logRanges } from '../../client/admin/log-offsets.ts';
 import { partitionName } from '../../client/admin/phrases.ts';
-import { highest } from './evidence.ts';
+import { highest, openUntilMs } from './evidence.ts';
 import type { EmptyTopic, GroupCase, Inquiry } from './group-case.ts';
 import { isMisspelling, usedTopics } from './log-causes.ts';
 import { assignedInVain } from './missing-positions.ts';
@@ -33,10 +35,14 @@ export function deletionMs({ evidence }: Inquiry, topic: string): number | undef
   return evidence.history.findLast((event) => event.kind === 'topic-deleted' && event.topic === topic)?.time;
 }
 
-/** librdkafka does not join while its topics are missing, so only its Metadata requests name them. */
-function requestedInVain({ notes, lookups }: GroupCase): string[] {
+/** librdkafka joins without its missing topics, or not at all, so only its Metadata requests name them. */
+function requestedInVain({ notes, lookups, lastRun }: GroupCase): string[] {
   const joinedMs = highest(notes, (note) => note.joinedMs);
-  return lookups.filter(({ lastMs }) => lastMs > joinedMs).flatMap(({ topics }) => topics ?? []);
+  const isOfLastRun = ({ client, topicsFate: fate }: MemberNote): boolean =>
+    fate !== undefined &&
+    omitsMissingTopics(client.softwareName) &&
+    lastRun.some(({ firstMs }) => firstMs <= openUntilMs(fate));
+  return lookups.filter((each) => each.lastMs > joinedMs || isOfLastRun(each)).flatMap(({ topics }) => topics ?? []);
 }
 
 export async function similarTopic(

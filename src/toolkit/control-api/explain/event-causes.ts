@@ -7,7 +7,10 @@ import { CLUSTER_RESOURCE_NAME } from '../../../security/authorization/acl-types
 import { type Remedy, remedyWith } from '../../client/admin/finding-text.ts';
 import type { EventKind, KafkaEvent } from '../../public/events.ts';
 import type { Finding } from '../../public/explain.ts';
+import { askAll } from '../broker-insight.ts';
 import { topicsOf } from '../events/public-event.ts';
+import type { NodeOperation } from '../link/cluster-links.ts';
+import { isStaleFetch } from './event-owners.ts';
 import { causeOf, kindsFor } from './event-roles.ts';
 import { eventsOf } from './evidence.ts';
 import type { GroupCase, Inquiry } from './group-case.ts';
@@ -35,8 +38,19 @@ const REMEDIES: { readonly [kind in EventKind]?: string } = {
 /** Like `events()`, this needs the permission to describe the cluster. */
 export async function visibleEvents({ caller, evidence }: Inquiry, kinds: readonly EventKind[]): Promise<KafkaEvent[]> {
   if (!caller.permissions().allowsSilently('DESCRIBE', 'CLUSTER', CLUSTER_RESOURCE_NAME)) return [];
-  return (await eventsOf(caller, kinds)).filter(({ group, time }) => !evidence.isDeleted(group, time));
+  const events = (await eventsOf(caller, kinds)).filter(({ group, time }) => !evidence.isDeleted(group, time));
+
+  // A client that keeps fetching in vain does so only while its connection lasts.
+  const ids = events.filter(isStaleFetch).map(({ details }) => details['connectionId']);
+  const open = ids.length === 0 ? [] : (await askAll(caller.cluster, openConnections, ids)).flat();
+  return events.filter((event) => !isStaleFetch(event) || open.includes(String(event.details['connectionId'])));
 }
+
+export const openConnections: NodeOperation<readonly unknown[], string[]> = {
+  name: 'explain.connections',
+  run: (node, ids) =>
+    node.connections().flatMap(({ peer }) => (ids.includes(peer.connectionId) ? peer.connectionId : [])),
+};
 
 export function topicsIn({ topic, details }: KafkaEvent): string[] {
   return [topic, ...topicsOf(details)].filter((name) => typeof name === 'string');
@@ -66,7 +80,7 @@ export function isOfProducer({ kind, details }: KafkaEvent): boolean {
 }
 
 function concernsConsumers(event: KafkaEvent): boolean {
-  const { kind, group, topic, error, setting, details } = event;
+  const { kind, group, topic, setting, details } = event;
   if (kind === 'access-denied') {
     return (
       !isOfProducer(event) &&
@@ -76,7 +90,7 @@ function concernsConsumers(event: KafkaEvent): boolean {
   }
   if (kind !== 'request-rejected') return true;
   if (group !== undefined) return details['cause'] !== 'removed-by-ottla' && details['resource'] === undefined;
-  return setting === 'security.protocol' || error === 'UNKNOWN_TOPIC_ID' || error === 'UNKNOWN_LEADER_EPOCH';
+  return setting === 'security.protocol' || isStaleFetch(event);
 }
 
 /** A client ID alone does not prove that an event is the group's, so the event must also fit the group's state. */
@@ -98,7 +112,10 @@ export function precedesJoin(event: KafkaEvent): boolean {
 /** `isOfConsumer` is true if the events are known to be those of a group's clients. */
 export function eventFindings(events: readonly KafkaEvent[], isOfConsumer = false): Finding[] {
   const distinct = new Map(
-    events.map((event) => [JSON.stringify([event.kind, event.group, event.topic, event.clientId]), event]),
+    events.map((event) => [
+      JSON.stringify([event.kind, event.group, event.topic, event.clientId, event.details['principal']]),
+      event,
+    ]),
   );
   return [...groupedBy(distinct.values(), ({ kind }) => kind).values()].flatMap((all) =>
     eachTopicFirst(all.toReversed())

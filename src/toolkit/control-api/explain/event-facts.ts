@@ -6,16 +6,19 @@ import { isInternalTopic } from '../../../base/topic-name.ts';
 import type { KafkaEvent } from '../../public/events.ts';
 import type { Finding } from '../../public/explain.ts';
 import { RECENT_MS, topicsIn } from './event-causes.ts';
+import { ownershipOf } from './event-owners.ts';
 import { EVENT_ROLES } from './event-roles.ts';
+import type { Evidence } from './evidence.ts';
 import type { GroupCase } from './group-case.ts';
 import { duration } from './wording.ts';
 
 const FACTS_MAX = 4;
 
-export function isOfGroup({ id, topics, clientIds }: GroupCase, event: KafkaEvent): boolean {
+export function isOfGroup(evidence: Evidence, { id, topics, clientIds }: GroupCase, event: KafkaEvent): boolean {
   if (event.group !== undefined) return event.group === id;
   const named = topicsIn(event);
-  return named.length > 0 ? named.some((each) => topics.includes(each)) : clientIds.includes(event.clientId ?? '');
+  if (named.length > 0) return named.some((each) => topics.includes(each));
+  return clientIds.includes(event.clientId ?? '') && ownershipOf(evidence, id, event) === 'own';
 }
 
 /** `covered` has the topics that other findings are about. It is null if there are no other findings. */

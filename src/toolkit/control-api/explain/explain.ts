@@ -17,6 +17,7 @@ import { emptyAutoCreated } from './auto-created.ts';
 import { fullDisk } from './broker-wording.ts';
 import { eventFindings, precedesJoin, unresolvedEvents, visibleEvents } from './event-causes.ts';
 import { isOfGroup, unusualEvents } from './event-facts.ts';
+import { isStaleFetch } from './event-owners.ts';
 import { ALL_KINDS } from './event-roles.ts';
 import { CALL_TIMEOUT_MS, gatherEvidence } from './evidence.ts';
 import { narrowedTo } from './examined-evidence.ts';
@@ -109,7 +110,8 @@ async function otherEvents(
   omitsEvent: Selection['omitsEvent'],
 ): Promise<Finding[]> {
   const events = (await visibleEvents(inquiry, ALL_KINDS)).filter(
-    (event) => !omitsEvent?.(event) && (!isNamed || subjects.some((subject) => isOfGroup(subject, event))),
+    (event) =>
+      !omitsEvent?.(event) && (!isNamed || subjects.some((subject) => isOfGroup(inquiry.evidence, subject, event))),
   );
   const covered = findings.length === 0 ? null : new Set(findings.map(({ topic }) => topic));
   const group = isNamed && subjects.length === 1 && { group: subjects[0]!.id };
@@ -171,9 +173,13 @@ export async function examine(
     mostRecentFirst(inquiry, (await attempt(undefined, () => listGroups(client)))?.map(({ id }) => id) ?? []);
 
   const events = await unresolvedEvents(inquiry);
+  // A client that has got as far as fetching does not explain why a named group has no members.
   const unclaimed = new Set(
-    events.filter((event) => precedesJoin(event) && (named === null || event.group === undefined)),
+    events.filter(
+      (event) => precedesJoin(event) && (named === null || (event.group === undefined && !isStaleFetch(event))),
+    ),
   );
+  const shared = new Set<KafkaEvent>();
 
   const budget = timeSlices(inquiry.owner);
   let mayLackClient = named === null;
@@ -191,6 +197,7 @@ export async function examine(
       subjects.push(subject);
       mayLackClient ||= isAbsent;
       for (const event of subject.events) unclaimed.delete(event);
+      for (const event of subject.sharedEvents ?? []) if (named === null || !isStaleFetch(event)) shared.add(event);
       findings.push(...found);
       for (const { topic, partition, lastRead } of subject.partitions) {
         if (lastRead) positions.push({ group: id, topic, partition, offset: lastRead.offset, time: lastRead.lastMs });
@@ -200,7 +207,9 @@ export async function examine(
 
   const groupless = named === null ? await attempt(undefined, () => grouplessFindings(inquiry)) : [];
   findings.push(...(groupless ?? []).filter((each) => !findings.some((other) => isSameRefusal(each, other))));
-  if (mayLackClient) findings.unshift(...eventFindings([...unclaimed]));
+  findings.unshift(
+    ...eventFindings(events.filter((event) => shared.has(event) || (mayLackClient && unclaimed.has(event)))),
+  );
 
   // A full disk may be why there is no group, and it stops producers even if it stores no group.
   if (!findings.some(({ cause }) => cause === 'disk-full'))

@@ -1,11 +1,12 @@
 /** Does all the I/O for one group's evidence, and leaves out the topics that the caller may not describe. */
 
 import { closestName } from '../../../base/closest-name.ts';
+import { groupedBy } from '../../../base/grouped-by.ts';
 import { quoted } from '../../../base/phrases.ts';
 import { mapInSteps, runTimeSliced } from '../../../base/steps.ts';
 import { timeSlices } from '../../../base/time-slices.ts';
 import { GROUP_METADATA_TOPIC } from '../../../coordinator/group/group-coordinator.ts';
-import { lagOf } from '../../client/admin/lag.ts';
+import { type GroupLag, lagOf } from '../../client/admin/lag.ts';
 import { type FoundGroup, findGroup } from '../../client/admin/membership.ts';
 import { partitionName } from '../../client/admin/phrases.ts';
 import type { KafkaEvent } from '../../public/events.ts';
@@ -15,13 +16,15 @@ import type { Session } from '../session.ts';
 import { topicsWithOnlyAborted } from './aborted-records.ts';
 import { attribute, seekTime } from './attribution.ts';
 import { findEmptyTopics } from './empty-topics.ts';
-import { isAbout } from './event-causes.ts';
+import { isAbout, isOfProducer } from './event-causes.ts';
+import { ownershipOf } from './event-owners.ts';
 import { highest } from './evidence.ts';
 import type { BlockingTransaction, GroupCase, Inquiry, PartitionCase } from './group-case.ts';
 import { hasMoved } from './later-successes.ts';
 import { electableBrokers } from './leaderless-topics.ts';
 import { findMissingOffsets, findMissingPartitions } from './missing-positions.ts';
 import { standingRecords } from './standing-records.ts';
+import { findStandstills } from './standstills.ts';
 import { largestLagFirst } from './topic-scope.ts';
 import { withheldRecords } from './withheld-records.ts';
 
@@ -59,9 +62,9 @@ export async function caseOf(inquiry: Inquiry, id: string, events: readonly Kafk
 
   const address = group ?? (subscribed.size === 0 ? null : await withoutMembers(owner, id));
   // Without a protocol type, `lagOf` uses these topics even if the members have left.
-  const lag =
-    address &&
-    (await lagOf(subscribed.size === 0 ? address : { ...address, protocolType: '', subscribedTopics: subscribed }));
+  const measured =
+    address && (subscribed.size === 0 ? address : { ...address, protocolType: '', subscribedTopics: subscribed });
+  const lag = measured && (await lagOf(measured));
 
   const claimed = new Set(claims.map(partitionName));
   const read = (lag?.partitions ?? []).filter((each) =>
@@ -172,9 +175,17 @@ export async function caseOf(inquiry: Inquiry, id: string, events: readonly Kafk
     pauses: evidence.pauses,
   };
 
+  const fitting = groupedBy(
+    events.filter((event) => isAbout(subject, event)),
+    // A producer's failure concerns the readers of its topic, whatever its client ID.
+    (event) => (isOfProducer(event) ? 'own' : ownershipOf(evidence, id, event)),
+  );
+  const lagFromStarts = (): Promise<GroupLag> => lagOf(measured!, { fromStarts: true });
   return {
     ...subject,
-    events: events.filter((event) => isAbout(subject, event)),
+    events: fitting.get('own') ?? [],
+    sharedEvents: fitting.get('shared') ?? [],
+    standstills: lag === null ? [] : await findStandstills(inquiry, subject, { lag, lagFromStarts }),
     emptyTopics: await findEmptyTopics(inquiry, subject),
     missingPartitions: findMissingPartitions(inquiry, subject),
     missingOffsets: await findMissingOffsets(inquiry, subject),

@@ -2,6 +2,7 @@
 
 import type { Read } from '../../../apis/evidence/fetch-notes.ts';
 import type { MemberNote } from '../../../apis/evidence/group-notes.ts';
+import { groupedBy } from '../../../base/grouped-by.ts';
 import type { KafkaEvent } from '../../public/events.ts';
 import type { Finding, FindingCause } from '../../public/explain.ts';
 import { mayIgnoreOffsets } from '../advice/libraries.ts';
@@ -10,10 +11,10 @@ import { identity } from './attribution.ts';
 import { keepsMembersOut } from './broker-causes.ts';
 import { openUntilMs } from './evidence.ts';
 import { endedLikeJob, isFinishedTool, isOfTool } from './finished-clients.ts';
-import { type GroupCase, noteOf, type PartitionCase } from './group-case.ts';
+import { type GroupCase, noteOf, type PartitionCase, type Standstill } from './group-case.ts';
 import { backlogOf, expiredOffsets } from './log-causes.ts';
 import { type Repeat, recordAt, STALLED_MS, suspectedCodec, uncommittedRepeat } from './reading-causes.ts';
-import { untouchedBy } from './topic-scope.ts';
+import { largestLagFirst, untouchedBy } from './topic-scope.ts';
 
 const ACTIVE_MS = 60_000;
 /** These say nothing about how far the group has got. */
@@ -144,6 +145,21 @@ function isReadWithoutMembers({ group, partitions, nowMs }: GroupCase): boolean 
       ? reads.some(isActive)
       : possibleReads.some(isActive) || (isAmbiguous ? possibleReads : reads).some(isOpen),
   );
+}
+
+/** Offsets cannot tell a stuck consumer from a slow one, so this is always a note. */
+export function behind(subject: GroupCase, earlier: readonly Finding[]): Standstill[] {
+  const { standstills = [], topics } = subject;
+  if (isFinishedTool(subject)) return [];
+  // A finding about the partition gets the duration, and a problem is more important.
+  const covering = earlier.filter(({ problem, partition }) => problem || partition !== undefined);
+  return largestLagFirst(untouchedBy(covering, standstills).filter(({ topic }) => topics.includes(topic)));
+}
+
+/** A consumer that has moved to another topic leaves its offsets behind. That is usually intended, so it is a note. */
+export function abandonedTopics({ standstills = [], topics, members }: GroupCase): Iterable<Standstill[]> {
+  const abandoned = members.length === 0 ? [] : standstills.filter(({ topic }) => !topics.includes(topic));
+  return groupedBy(abandoned, ({ topic }) => topic).values();
 }
 
 /** A group that is `inherited` has committed everything, but not in its latest run. One that is `plain` has no finding. */

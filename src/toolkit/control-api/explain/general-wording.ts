@@ -1,10 +1,10 @@
 /** Words the facts of general-causes.ts. */
 import { counted, quoted } from '../../../base/phrases.ts';
 import type { Remedy } from '../../client/admin/finding-text.ts';
-import { listed, membersPhrase } from '../../client/admin/phrases.ts';
+import { listed, membersPhrase, partitionName } from '../../client/admin/phrases.ts';
 import type { Finding } from '../../public/explain.ts';
 import type { Absence, MissingGroup, Progress } from './general-causes.ts';
-import type { GroupCase, PartitionCase } from './group-case.ts';
+import type { GroupCase, PartitionCase, Standstill } from './group-case.ts';
 import type { Repeat } from './reading-causes.ts';
 import { codecClause, codecRemedy, schemaClause } from './reading-wording.ts';
 import type { RebalanceRepeat } from './rebalance-repeats.ts';
@@ -108,6 +108,33 @@ export function rebalanceRepeat({ title, nowMs }: GroupCase, { partition, offset
     remedy:
       'The broker cannot see whether they were processed twice, because most libraries fetch ahead. If they were, commit processed records when partitions are revoked, or make the handler idempotent.',
     ...place(partition, offset),
+  };
+}
+
+export function behind({ title, members }: GroupCase, standstill: Standstill): Finding {
+  const { offset, lag, durationMs } = standstill;
+  const check = 'Read its log for an error at that record or a later one';
+  return {
+    cause: 'behind',
+    problem: false,
+    message: `${title} has been behind in ${partitionName(standstill)} for ${duration(durationMs)}: its first uncommitted record is at offset ${offset}, and its lag is ${lag}.`,
+    remedy:
+      members.length === 0
+        ? `${check}.`
+        : `${check}, and check that its handler returns. This is normal for a slow handler or a long commit interval, or if it stores its offsets elsewhere.`,
+    ...place(standstill, offset),
+  };
+}
+
+export function abandonedTopic({ title }: GroupCase, standstills: readonly Standstill[]): Finding {
+  const [{ topic }, lag] = [standstills[0]!, standstills.reduce((sum, each) => sum + each.lag, 0)];
+  return {
+    cause: 'behind',
+    problem: false,
+    message: `${title} has ${counted(lag, 'record')} left in ${quoted(topic)}, but no member reads that topic any more.`,
+    remedy:
+      'If it should, subscribe to the topic again. Otherwise, the lag is harmless, and ends when those offsets expire.',
+    topic,
   };
 }
 

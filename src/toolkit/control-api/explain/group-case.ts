@@ -102,6 +102,13 @@ export interface StandingRecord {
   readonly nextMissesSchema: boolean;
 }
 
+/** A partition in which the group is behind. `offset` is that of the first record that it has not committed. */
+export interface Standstill extends TopicPartition {
+  readonly offset: number;
+  readonly lag: number;
+  readonly durationMs: number;
+}
+
 export interface GroupCase {
   readonly id: string;
   /** The subject of a sentence. */
@@ -140,6 +147,8 @@ export interface GroupCase {
   readonly progressMs: number;
   /** The unresolved events that name a cause, as the caller may see them. */
   readonly events: readonly KafkaEvent[];
+  /** Those that would fit it, but whose client may be another group's. */
+  readonly sharedEvents?: readonly KafkaEvent[];
   readonly emptyTopics: readonly EmptyTopic[];
   readonly missingOffsets?: readonly MissingOffset[];
   readonly missingPartitions?: readonly MissingPartitions[];
@@ -150,6 +159,8 @@ export interface GroupCase {
   readonly withheld: readonly WithheldRecords[];
   readonly transactions: readonly BlockingTransaction[];
   readonly records: readonly StandingRecord[];
+  /** These include the topics for which it has offsets, but to which its members no longer subscribe. */
+  readonly standstills?: readonly Standstill[];
   /** The full disks of the brokers that store the group, or of any broker while the offsets topic does not exist. */
   readonly fullDisks?: readonly FullDisk[] | undefined;
   /** When topics with the names of its topics were deleted. */

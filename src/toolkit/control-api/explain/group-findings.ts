@@ -18,7 +18,7 @@ import * as reading from './reading-causes.ts';
 import * as readingText from './reading-wording.ts';
 import { rebalanceRepeats } from './rebalance-repeats.ts';
 import { eachTopicFirst, largestLagFirst } from './topic-scope.ts';
-import { paragraph } from './wording.ts';
+import { duration, paragraph } from './wording.ts';
 
 const NAMED_PARTITIONS_MAX = 5;
 const FAR_BEHIND_FACTOR = 10;
@@ -76,8 +76,10 @@ const CAUSES: readonly (Row | MergedRow)[] = [
   row(general.noMembers, generalText.noMembers),
   row(general.repeatedRecords, generalText.repeatedRecords),
   perPartition(row(rebalanceRepeats, generalText.rebalanceRepeat)),
+  perPartition(row(general.behind, generalText.behind)),
   (subject, earlier) =>
     [...general.progress(subject, earlier)].flatMap((state) => generalText.progress(subject, state)),
+  row(general.abandonedTopics, generalText.abandonedTopic),
 ];
 
 export function groupFindings(subject: GroupCase): Finding[] {
@@ -85,11 +87,19 @@ export function groupFindings(subject: GroupCase): Finding[] {
   const earlier: Finding[] = [];
   for (const each of CAUSES) {
     const isMerged = 'inner' in each;
-    const found = (isMerged ? each.inner : each)(subject, earlier);
+    const found = (isMerged ? each.inner : each)(subject, earlier).map((finding) => withStandstill(subject, finding));
     earlier.push(...found);
     findings.push(...(isMerged ? merged(subject, found) : found));
   }
   return findings.map((each) => ({ ...each, group: subject.id }));
+}
+
+function withStandstill({ standstills = [] }: GroupCase, finding: Finding): Finding {
+  const { cause, topic, partition, message } = finding;
+  const found = cause !== 'behind' && standstills.find((each) => each.topic === topic && each.partition === partition);
+  if (!found) return finding;
+  const first = found.offset === finding.offset ? 'there' : `at offset ${found.offset}`;
+  return { ...finding, message: `${message} It has been behind ${first} for ${duration(found.durationMs)}.` };
 }
 
 function row<Facts>(

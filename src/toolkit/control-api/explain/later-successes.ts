@@ -10,6 +10,7 @@ import type { KafkaEvent } from '../../public/events.ts';
 import { readHabits } from '../advice/cluster-advice.ts';
 import { askAll } from '../broker-insight.ts';
 import { identity } from './attribution.ts';
+import { hasPrincipalOf } from './event-owners.ts';
 import { type Evidence, highest } from './evidence.ts';
 import type { Inquiry } from './group-case.ts';
 
@@ -23,6 +24,10 @@ export async function writesOf({ owner: { cluster } }: Inquiry): Promise<Write[]
     .map((each) => ({ ...each, topic: topicsById.get(each.topicId)?.name ?? '' }));
 }
 
+export function isWriteAfter({ time, details: { principal } }: KafkaEvent, write: Write): boolean {
+  return (typeof principal === 'string' ? (write.lastWriteMsByPrincipal[principal] ?? 0) : write.lastWriteMs) > time;
+}
+
 /** Returns the events after which their client has not succeeded. */
 export async function withoutLaterSuccess(inquiry: Inquiry, events: readonly KafkaEvent[]): Promise<KafkaEvent[]> {
   if (events.length === 0) return [];
@@ -33,17 +38,17 @@ export async function withoutLaterSuccess(inquiry: Inquiry, events: readonly Kaf
   const readsByClient = groupedBy(reads, ({ client }) => client.clientId);
   const newestMs = highest(reads, ({ firstMs }) => firstMs);
 
-  const hasRead = ({ clientId, topic, time }: KafkaEvent): boolean => {
+  const hasRead = (event: KafkaEvent): boolean => {
+    const { clientId, topic, time } = event;
     if (clientId === undefined) return newestMs > time;
-    return (readsByClient.get(clientId) ?? []).some((read) =>
-      topic === undefined ? read.firstMs > time : read.topic === topic && read.lastMs > time,
-    );
+    const own = (readsByClient.get(clientId) ?? []).filter(({ client }) => hasPrincipalOf(event, client));
+    return own.some((read) => (topic === undefined ? read.firstMs > time : read.topic === topic && read.lastMs > time));
   };
   // A write does not show that its client may read, so it ends only the failures that precede both.
-  const hasWritten = ({ kind, clientId = '', topic, time, details }: KafkaEvent): boolean =>
-    (kind === 'address-unreachable' || details['api'] === 'Metadata') &&
-    (writesByClient.get(clientId) ?? []).some(
-      (each) => (topic ?? each.topic) === each.topic && each.lastWriteMs > time,
+  const hasWritten = (event: KafkaEvent): boolean =>
+    (event.kind === 'address-unreachable' || event.details['api'] === 'Metadata') &&
+    (writesByClient.get(event.clientId ?? '') ?? []).some(
+      (each) => (event.topic ?? each.topic) === each.topic && isWriteAfter(event, each),
     );
 
   return events.filter((event) => {
@@ -69,7 +74,9 @@ function isAvailable({ owner, evidence }: Inquiry, event: KafkaEvent, writes: re
 
 function hasUsedGroup({ members, claimsByGroup }: Evidence, event: KafkaEvent): boolean {
   const { kind, group = '', clientId, time } = event;
-  const isOwn = ({ client }: Pick<MemberNote, 'client'>): boolean => (clientId ?? client.clientId) === client.clientId;
+  // A consumer that has begun since may be the same one with another principal.
+  const isOwn = ({ client, firstMs }: Pick<MemberNote, 'client' | 'firstMs'>): boolean =>
+    (clientId ?? client.clientId) === client.clientId && (hasPrincipalOf(event, client) || firstMs > time);
   const notes = (members.get(group) ?? []).filter((note) => note.memberId !== '' && isOwn(note));
   if (kind !== 'access-denied') return notes.some(({ firstMs }) => firstMs > time);
   // Transactional producers, and consumers that assign their own partitions, commit without being members.
@@ -81,7 +88,9 @@ function hasUsedGroup({ members, claimsByGroup }: Evidence, event: KafkaEvent): 
 function hasLoggedIn({ logins = [] }: Evidence, { kind, setting, clientId, time, details }: KafkaEvent): boolean {
   if (kind !== 'login-denied' && setting !== 'security.protocol') return false;
   return logins.some((login) => {
-    if (login.timeMs <= time) return false;
+    const isOtherUser = details['user'] !== undefined && login.principal !== `User:${details['user']}`;
+    // The login of another user may be a correction, unless that user had logged in before.
+    if ((isOtherUser ? login.firstMs : login.timeMs) <= time) return false;
     if (clientId === undefined && isOwnClient(login.softwareName)) return false;
     const host = String(details['clientAddress'] ?? login.host);
     return identity(login) === identity({ clientId: clientId ?? login.clientId, host });

@@ -3,10 +3,12 @@ import { flag, name, optional } from '../input-fields.ts';
 import type { NodeOperations } from '../link/cluster-links.ts';
 import type { Implementations } from '../operation.ts';
 import { readAutoCreated } from './auto-created.ts';
+import { openConnections } from './event-causes.ts';
 import { readCondition, readNotes } from './evidence.ts';
 import { explain } from './explain.ts';
 import { readDelayNotes } from './initial-delays.ts';
 import { readRaceNotes } from './injected-errors.ts';
+import { readArrivals } from './standstills.ts';
 import { readWithheld } from './withheld-records.ts';
 
 export const explainOperations = {
@@ -26,6 +28,8 @@ export const explainOperations = {
 export const explainNodeOperations = (): NodeOperations => [
   readNotes,
   readCondition,
+  readArrivals,
+  openConnections,
   readWithheld,
   readRaceNotes,
   readDelayNotes,

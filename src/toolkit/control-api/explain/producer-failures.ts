@@ -10,7 +10,7 @@ import { deletionMs } from './empty-topics.ts';
 import { findingOf, isOfProducer, RECENT_MS, topicsIn, visibleEvents } from './event-causes.ts';
 import { kindsFor } from './event-roles.ts';
 import type { GroupCase, Inquiry } from './group-case.ts';
-import { type Write, writesOf } from './later-successes.ts';
+import { isWriteAfter, type Write, writesOf } from './later-successes.ts';
 import { eachTopicFirst } from './topic-scope.ts';
 import { duration, paragraph } from './wording.ts';
 
@@ -64,8 +64,8 @@ export async function producerFailures(inquiry: Inquiry): Promise<ProducerFailur
   if (events.length === 0) return [];
 
   const writesByClient = groupedBy(await writesOf(inquiry), ({ clientId }) => clientId);
-  const alike = groupedBy(events.toReversed(), ({ kind, topic, transactionalId, clientId, setting, error }) =>
-    JSON.stringify([kind, topic, transactionalId ?? clientId, setting ?? error]),
+  const alike = groupedBy(events.toReversed(), ({ kind, topic, transactionalId, clientId, setting, error, details }) =>
+    JSON.stringify([kind, topic, transactionalId ?? clientId, setting ?? error, details['principal']]),
   );
   return [...alike.values()].slice(0, EXAMINED_MAX).map((all) => {
     const event = all[0]!;
@@ -75,7 +75,7 @@ export async function producerFailures(inquiry: Inquiry): Promise<ProducerFailur
     );
     // The producer that took over a transactional ID often has the same client ID, so its writes alone prove nothing.
     const mayShareId = event.setting === 'transactional.id' && newTransactionalIdMs <= event.time;
-    const hasWritten = !mayShareId && writes.some(({ lastWriteMs }) => lastWriteMs > event.time);
+    const hasWritten = !mayShareId && writes.some((write) => isWriteAfter(event, write));
     const hasRecovered = hasWritten || ofClient.some((write) => correctsName(write, event));
     const ageMs = Math.max(0, nowMs - event.time);
     const deletedMs = isFailedLookup(event) ? deletionMs(inquiry, event.topic!) : undefined;

@@ -9,7 +9,7 @@ interface Place {
 }
 
 /** Returns the partitions that none of the findings is about. A finding without a topic is about them all. */
-export function untouchedBy(findings: readonly Place[], partitions: readonly PartitionCase[]): PartitionCase[] {
+export function untouchedBy<Item extends Place>(findings: readonly Place[], partitions: readonly Item[]): Item[] {
   if (findings.some(({ topic }) => topic === undefined)) return [];
   const places = new Set(findings.map(({ topic, partition }) => `${topic} ${partition}`));
   return partitions.filter(

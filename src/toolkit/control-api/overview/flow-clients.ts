@@ -46,7 +46,9 @@ export async function flowClients(
   const groupsOf = ({ clientId, wroteInTransaction }: Habit): string[] => {
     const committed = new Set(habitsById.get(clientId)!.flatMap((habit) => habit.transactionGroups));
     if (DEFAULT_CLIENT_ID.test(clientId)) return wroteInTransaction && committed.size === 1 ? [...committed] : [];
-    return [...new Set([...committed, ...(membersByService.get(serviceOf(clientId)) ?? []).map(({ id }) => id)])];
+    // An ID that several groups share names none of them.
+    const ids = new Set([...committed, ...(membersByService.get(serviceOf(clientId)) ?? []).map(({ id }) => id)]);
+    return ids.size === 1 ? [...ids] : [];
   };
 
   const writes = habits.flatMap((habit) => {

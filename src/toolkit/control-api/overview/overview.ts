@@ -64,11 +64,16 @@ export function overview(caller: Session): Promise<Overview> {
     }
     const names = new Set([...found.topics.slice(0, TOPICS_MAX), ...unjoined.map(({ topic }) => topic)]);
     const allReads = [...byId.values()].flatMap(({ topics }) => topics);
+    const behind = new Set(
+      subjects.flatMap(({ id, standstills = [] }) => standstills.map(({ topic }) => `${topic} ${id}`)),
+    );
     const groups = [...byId.values()]
       .map(
         (group): FlowGroup => ({
           ...group,
-          topics: busiestReads(group.topics.filter(({ topic }) => names.has(topic))),
+          topics: busiestReads(group.topics.filter(({ topic }) => names.has(topic))).map((read) =>
+            behind.has(`${read.topic} ${group.id}`) ? { ...read, behind: true } : read,
+          ),
           examined: completed.has(group.id),
         }),
       )

@@ -2,6 +2,7 @@
 import { GroupNotes } from '../../../apis/evidence/group-notes.ts';
 import { type CommittedOffsets, type Mark, Marks, type SinceMark } from '../../../apis/evidence/marks.ts';
 import { pause } from '../../../base/abortable-waits.ts';
+import type { RecordedEvent } from '../../../base/event-log.ts';
 import { GROUP_METADATA_TOPIC } from '../../../coordinator/group/group-coordinator.ts';
 import type { ReportMark } from '../../public/explain.ts';
 import { nullIfRefused } from '../broker-insight.ts';
@@ -21,7 +22,7 @@ export interface Period extends Pick<Mark, 'kind' | 'timeMs'> {
   readonly unknownBrokers: readonly number[];
   /** The committed offsets at the mark, or null if they are unknown. */
   readonly offsets: CommittedOffsets | null;
-  /** The groups for which a client has sent a request, or has committed on a connection that is still open. */
+  /** The groups for which a client has sent a request or has committed on a connection that is still open, or that have lost a member. */
   readonly usedGroups: ReadonlySet<string>;
 }
 
@@ -54,11 +55,16 @@ export const readSinceMark: NodeOperation<readonly string[], SinceMark & { reado
     const open = [...claims.values()].filter(
       ({ committedMs, fates }) => committedMs > 0 && fates.some(({ closedBy }) => closedBy === null),
     );
+    // A member that was running at the mark may crash before its next heartbeat.
+    const departures = node.events.recent
+      .after(0, ['member-left', 'member-timed-out'])
+      .events.filter(({ timeMs }) => timeMs > since.timeMs)
+      .map(({ json }) => ({ group: String((JSON.parse(json) as RecordedEvent).fields['group']) }));
     const hasLostStart = since.kind === 'start' && node.events.recent.lostUntilMs !== null;
     return {
       ...since,
       hasAllTopics: since.hasAllTopics && !hasLostStart,
-      usedGroups: [...new Set([...recent, ...open].map(({ group }) => group))],
+      usedGroups: [...new Set([...recent, ...open, ...departures].map(({ group }) => group))],
     };
   },
 };

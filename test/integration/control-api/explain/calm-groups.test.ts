@@ -68,13 +68,13 @@ async function halfway(assignor?: string) {
 
 describe('a stable group with lag', () => {
   test.each([
-    ['range', 10_000],
+    ['range', 9000],
     ['stream', 60_000],
-  ])('with the assignor %s gets no finding %i ms after its last commit, but 3 s later', async (assignor, ms) => {
+  ])('with the assignor %s gets no finding %i ms after its last commit, but 4 s later', async (assignor, ms) => {
     const { idle, findings, causes } = await halfway(assignor);
     await idle(ms);
     expect(await findings()).toMatchObject([calm(3)]);
-    await idle(3000);
+    await idle(4000);
     expect(await causes()).toEqual(['not-committing']);
   });
 

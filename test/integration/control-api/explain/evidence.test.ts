@@ -84,7 +84,7 @@ test('the notes are bounded, and say from when they are complete', () => {
   fetches.image = () => ({ topicsByName: new Map([['t', { topicId: 'id' }]]), topicsById: new Map([['id', {}]]) });
   const contextAt = (receivedAtMs) => ({
     receivedAtMs,
-    connection: { fate: { closedBy: null }, clientSoftwareName: 'x' },
+    connection: { fate: { closedBy: null }, clientSoftwareName: 'x', principal: 'User:x' },
   });
   const context = contextAt(5000);
   const partitions = Array.from({ length: READS_MAX + CLAIMS_MAX }, (_, partition) => ({
