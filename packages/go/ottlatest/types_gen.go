@@ -1020,6 +1020,20 @@ type Snapshot struct {
 	Topics  int    `json:"topics"`
 	Records int    `json:"records"`
 	Bytes   int64  `json:"bytes"`
+	// Time says when it was taken.
+	Time time.Time `json:"-"`
+}
+
+// UnmarshalJSON reads the form of the HTTP API.
+func (v *Snapshot) UnmarshalJSON(data []byte) error {
+	type fields Snapshot
+	decoded := struct {
+		*fields
+		Time *int64 `json:"time"`
+	}{fields: (*fields)(v)}
+	err := json.Unmarshal(data, &decoded)
+	v.Time = timeOrZero(decoded.Time)
+	return err
 }
 
 // ExportedSnapshot is a snapshot with its content. Pass it to [From], or save it with [json.Marshal] for [FromFile].
@@ -1204,11 +1218,11 @@ type TopicSchemas struct {
 // Finding is one reason why a consumer may get no records.
 type Finding struct {
 	// Cause is started-at-latest, caught-up, empty-topic, idle-members, mixed-subscriptions, stuck-at-record,
-	// slow-handler, open-transaction, no-members, not-fetching, not-committing, deleted-unread, rebalancing, no-leader,
-	// offset-out-of-range, partitions-unassigned, address-unreachable, login-denied, access-denied, request-rejected,
-	// record-rejected, internal-topic-unavailable, streams-group-blocked, fault-hit, disk-full, broker-paused,
-	// topic-recreated, producer-fenced, transaction-aborted, schema-rejected, injected-error, initial-rebalance-delay or
-	// unknown.
+	// slow-handler, open-transaction, no-members, not-fetching, not-committing, behind, deleted-unread, rebalancing,
+	// no-leader, offset-out-of-range, partitions-unassigned, address-unreachable, login-denied, access-denied,
+	// request-rejected, record-rejected, internal-topic-unavailable, streams-group-blocked, fault-hit, disk-full,
+	// broker-paused, topic-recreated, producer-fenced, transaction-aborted, schema-rejected, injected-error,
+	// initial-rebalance-delay or unknown.
 	Cause string `json:"cause"`
 	// Problem: It is false for a fact that may be intended, such as a group that has caught up.
 	Problem bool `json:"problem"`
@@ -1361,6 +1375,8 @@ type FlowRead struct {
 	Committed *int `json:"committed"`
 	// PartitionCount is the number of partitions in that sum. Sums of different partitions give no rate.
 	PartitionCount int `json:"partitionCount"`
+	// Behind: It is true if the group has stood still with lag in a partition for some time, and absent otherwise.
+	Behind bool `json:"behind"`
 }
 
 // FlowGroup is a group in the overview.

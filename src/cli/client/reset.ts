@@ -29,7 +29,7 @@ export function defineReset(reset: Command, select: Select): void {
       ['ottla reset "$seeded"', 'to the result of seeded=$(ottla snapshot)'],
       ['ottla reset --keep-topics jobs,users', 'without touching these two topics'],
     ],
-    'This deletes records, so the broker must be ephemeral or have ottla.reset.enable=true. Clients stay connected.',
+    'This deletes records, including those that a data directory had before the start, so the broker must be ephemeral or have ottla.reset.enable=true. Clients stay connected.',
   );
 }
 

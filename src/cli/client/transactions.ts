@@ -112,6 +112,8 @@ async function abortById(context: Context, transactionalId: string, flags: Confi
       ? `Aborted the transaction of ${name}, and fenced its producer.`
       : `Fenced the producer of ${name}, which had no ongoing transaction.`,
   );
+  if ((await client.retrying(() => transactionOf(client, transactionalId))).transactionState === 'PrepareAbort')
+    output.warn('The abort is decided, and completes when each of its partitions has a leader.');
   if (aborted) return;
   const open = await kafka('listTransactions', {});
   const left = open.find((each) => each.state === 'Hanging' && each.transactionalId === transactionalId);

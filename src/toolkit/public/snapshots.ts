@@ -4,6 +4,8 @@ export interface Snapshot {
   readonly topics: number;
   readonly records: number;
   readonly bytes: number;
+  /** When it was taken, in milliseconds since the epoch. */
+  readonly time?: number;
 }
 
 /** A snapshot with its content, as plain JSON. `Broker.start({ from })` accepts it in any process. */

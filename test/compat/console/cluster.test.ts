@@ -68,7 +68,7 @@ describe.skipIf(browser.kind === 'missing')(suiteTitle("the console's cluster vi
     await button(page, 'Release').click();
     await sent;
     await button(page, 'Take snapshot').click();
-    await expectTexts(rowsOf(page, 'Snapshots')).toEqual([expect.stringMatching(/^\w+ 1 1 \d+ B/)]);
+    await expectTexts(rowsOf(page, 'Snapshots')).toEqual([expect.stringMatching(/^\w+ \d\d:\d\d:\d\d 1 1 \d+ B/)]);
     await screenshots(page, 'testing');
     await button(page, 'Remove').click();
     await page.getByText('No faults').waitFor();
@@ -173,6 +173,9 @@ describe.skipIf(browser.kind === 'missing')(suiteTitle("the console's cluster vi
       await expectTexts(states).toEqual(['running', state, 'running']);
     }
     await screenshots(page, 'overview-isolated');
+    await page.evaluate("location.hash = '#/clients'");
+    await page.getByText('Broker 2 is isolated.').waitFor();
+    await page.goBack();
     await button(page, 'Kill broker 2').click();
     await button(page, 'Kill broker 2').waitFor({ state: 'detached' });
     await button(page, 'Recover all').click();

@@ -10,6 +10,7 @@ import {
   rowsOf,
   screenshots,
 } from '../../support/clients/browser.ts';
+import { ORDERS, startStuckAndHealthy } from '../../support/clients/default-groups.ts';
 import { securedClient } from '../../support/clients/secured-client.ts';
 import { startTestkit } from '../../support/clusters/front-ends.ts';
 import { startProcess } from '../../support/processes.ts';
@@ -23,7 +24,7 @@ const CONSUMER = `
 import sys
 from confluent_kafka import Consumer
 consumer = Consumer({'bootstrap.servers': sys.argv[1], 'group.id': 'librdkafka'})
-consumer.subscribe(['orders'])
+consumer.subscribe(['orders', *sys.argv[2:]])
 while True:
     consumer.poll(1)
 `;
@@ -78,5 +79,28 @@ describe.skipIf(toolchain.kind === 'missing')(suiteTitle('default consumers in t
     await closeDialog(page, 'Expire member');
     await expect.poll(() => buttonOf(page, 'Seek').isEnabled(), PATIENT).toBe(true);
     expect((await kafka.group('librdkafka')).lag).toBe(0);
+  });
+
+  test('are marked if one is stuck beside another, or subscribes to a misspelt topic', {
+    timeout: 240_000,
+  }, async () => {
+    const kafka = await startTestkit('broker', {
+      topics: [ORDERS, { name: 'payments', records: BACKLOG.slice(0, 1) }],
+    });
+    const misspelt = startProcess(toolsOf(python).python, ['-c', CONSUMER, kafka.bootstrapServers, 'paymnets']);
+    onTestFinished(() => misspelt.stop('SIGKILL'));
+    await startStuckAndHealthy(kafka);
+
+    const page = await openConsole(kafka);
+    const groups = page.getByRole('list', { name: 'Groups', exact: true }).getByRole('listitem');
+    await expectTexts(groups.filter({ hasText: 'billing' })).toEqual([expect.stringContaining('Behind')]);
+    expect(await groups.filter({ hasText: 'shipping' }).innerText()).not.toContain('Behind');
+    await screenshots(page, 'default-consumers-stuck');
+    const findings = page.getByRole('list', { name: 'Findings' });
+    await page.evaluate("location.hash = '#/groups/billing'");
+    await findings.getByRole('link', { name: 'Show the record at offset 14' }).waitFor();
+    await screenshots(page, 'group-behind');
+    await page.evaluate("location.hash = '#/groups/librdkafka'");
+    await findings.getByText(/"paymnets".*"payments"/).waitFor();
   });
 });

@@ -96,6 +96,7 @@ describe.skipIf(browser.kind === 'missing')(suiteTitle('the console during an ou
       expect(await page.locator('dialog').count(), String(url)).toBe(1);
     }
     await second.createTopic('orders');
+    for (const page of [record, schema]) await buttonOf(page, 'Continue anyway').click();
     await closeDialog(record, 'Produce');
     await expectTexts(valuesOf(record)).toEqual(['draft']);
     await closeDialog(schema, 'Register');
@@ -103,7 +104,7 @@ describe.skipIf(browser.kind === 'missing')(suiteTitle('the console during an ou
     for (const page of [record, schema]) await page.close();
   });
 
-  test('keeps an unfinished filter and a seek across a restart that deletes the group', async () => {
+  test('keeps an unfinished filter and the dialog of a seek across a restart that deletes the group', async () => {
     const first = await Broker.start({ port: 0, ephemeral: true, topics });
     onTestFinished(() => first.stop());
     await first.seek('billing', { topic: 'orders', to: 'earliest' });
@@ -122,8 +123,8 @@ describe.skipIf(browser.kind === 'missing')(suiteTitle('the console during an ou
     expect(await field(list, 'Filter').inputValue()).toBe('value.total >');
     // The page has handled the first response when it polls again.
     for (const _poll of [1, 2]) await group.waitForResponse('**/groups/billing');
-    await closeDialog(group, 'Seek');
-    expect((await second.group('billing')).partitions).toMatchObject([{ committedOffset: 1 }]);
+    await group.getByText('was deleted or replaced').waitFor();
+    expect(await group.getByRole('textbox', { name: 'Offset' }).inputValue()).toBe('1');
     for (const page of [list, group]) await page.close();
   });
 

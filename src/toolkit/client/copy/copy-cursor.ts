@@ -22,6 +22,8 @@ export interface Deletion {
 
 export interface CopyProgress {
   readonly topicId: string;
+  /** The value of `now` in the filter, so that the copy takes the records that its dry run counted. */
+  readonly nowMs: number;
   readonly ranges: readonly UnreadRange[];
   copied: number;
   scanned: number;
@@ -50,6 +52,7 @@ export function decodeCursor(cursor: string): CopyProgress {
   const reasons = v.pipe(v.array(v.object({ reason: v.string(), count })), v.maxLength(REASONS_MAX));
   const schema = v.object({
     topicId: v.string(),
+    nowMs: v.number(),
     ranges: v.array(v.tuple([count, count, count])),
     copied: count,
     scanned: count,

@@ -44,7 +44,8 @@ export async function copyRecords(
   assertValid(query);
   const earlier = cursor === undefined ? null : decodeCursor(cursor);
   const decoder = new RecordDecoder(session);
-  const matcher = new RecordMatcher(session, { filter, search, decode: true, decoder, failures: earlier?.failures });
+  const { nowMs = session.clock.nowMs(), failures: counted } = earlier ?? {};
+  const matcher = new RecordMatcher(session, { filter, search, decode: true, decoder, failures: counted, nowMs });
   let progress = earlier;
   let startCursor: string | undefined;
   const chunk: Chunk = { records: [] };
@@ -56,7 +57,7 @@ export async function copyRecords(
         `Topic ${quoted(topic)} was deleted and created again during the copy.`,
       );
     }
-    progress ??= await beginCopy(session, query, topicId);
+    progress ??= await beginCopy(session, query, { topicId, nowMs });
     if (earlier === null && query.dryRun === true)
       startCursor = encodeCursor({ ...progress, failures: matcher.failures });
     await copyStep(session, query, { progress, matcher, partitionCount: partitions.length, watch, chunk });
@@ -90,7 +91,11 @@ function assertValid({ topic, to, startOffset = 0, endOffset, since = 0, until }
   if (until !== undefined && until < since) throw invalid('The time range ends before it starts. Swap the two times.');
 }
 
-async function beginCopy(session: ClientSession, query: Query, topicId: string): Promise<CopyProgress> {
+async function beginCopy(
+  session: ClientSession,
+  query: Query,
+  start: Pick<CopyProgress, 'topicId' | 'nowMs'>,
+): Promise<CopyProgress> {
   const { topic, since, startOffset = 0, endOffset = Number.POSITIVE_INFINITY } = query;
   const source = { topic, partitions: query.partition === undefined ? undefined : [query.partition] };
 
@@ -127,7 +132,7 @@ async function beginCopy(session: ClientSession, query: Query, topicId: string):
 
   const partitioners = query.partitioner === undefined && query.keepPartitions !== true ? CLIENT_PARTITIONERS : [];
   return {
-    topicId,
+    ...start,
     ranges,
     copied: 0,
     scanned: 0,

@@ -20,6 +20,8 @@ export interface MatcherOptions {
   readonly decoder?: RecordDecoder;
   /** The failures to continue counting from. */
   readonly failures?: FilterFailures | undefined;
+  /** Fixes the value of `now`, which otherwise follows the clock. */
+  readonly nowMs?: number;
 }
 
 export class RecordMatcher {
@@ -31,7 +33,8 @@ export class RecordMatcher {
   readonly #budget: SliceBudget;
 
   /** Throws a TestkitError if the filter is not valid. */
-  constructor(session: ClientSession, { filter, search = '', decode = false, decoder, failures }: MatcherOptions) {
+  constructor(session: ClientSession, options: MatcherOptions) {
+    const { filter, search = '', decode = false, decoder, failures, nowMs } = options;
     this.text = search === '' ? null : new TextSearch(search);
     this.#decodes = decode;
     this.#decoder = decoder ?? new RecordDecoder(session);
@@ -39,7 +42,8 @@ export class RecordMatcher {
     this.counts = new FailureCounts(failures);
     if (typeof filter === 'string') {
       const expression = new Expression(filter, 'filter');
-      this.#filter = { expression, loader: new VariableLoader([expression], this.#decoder, session.clock) };
+      const clock = nowMs === undefined ? session.clock : { nowMs: () => nowMs };
+      this.#filter = { expression, loader: new VariableLoader([expression], this.#decoder, clock) };
     } else this.#filter = filter;
   }
 

@@ -14,7 +14,7 @@ export class VariableLoader {
   readonly #nowMs: () => number;
   readonly #fields: readonly RecordField[];
 
-  constructor(expressions: readonly Expression[], decoder: RecordDecoder, clock: Clock) {
+  constructor(expressions: readonly Expression[], decoder: RecordDecoder, clock: Pick<Clock, 'nowMs'>) {
     this.#decoder = decoder;
     this.#nowMs = () => clock.nowMs();
     this.#fields = (['key', 'value'] as const).filter((field) =>

@@ -1,4 +1,6 @@
 import type { JSX } from 'preact';
+import { groupedBy } from '../../../base/grouped-by.ts';
+import { stateOf } from '../cluster/overview-tab.tsx';
 import { call } from '../shell/api.ts';
 import { usePoll } from '../shell/polling.ts';
 import { href } from '../shell/route.ts';
@@ -7,17 +9,19 @@ import { Notice } from '../ui/layout.tsx';
 
 const POLL = { everyMs: 2000 };
 
-/** Reports brokers that are down and partitions with no leader. These are states, so the events do not list them. */
+/** Reports brokers that are down, paused or isolated, and partitions with no leader. These are states, so the events do not list them. */
 export function ClusterNotice(): JSX.Element | null {
   const cluster = usePoll((signal) => call('describeCluster', {}, signal), POLL).data;
   const partitions = usePoll((signal) => call('listPartitions', {}, signal), POLL).data;
-  const down = cluster?.brokers.filter(({ state }) => state === 'down').map(({ nodeId }) => nodeId) ?? [];
+  const down = cluster?.brokers.filter((each) => !['running', 'unreachable'].includes(stateOf(each))) ?? [];
   const leaderless = partitions?.filter(({ leader }) => leader === null).length ?? 0;
   if (down.length === 0 && leaderless === 0) return null;
   return (
     <Notice tone="warn">
-      {down.length === 1 && `Broker ${down[0]} is down. `}
-      {down.length > 1 && `Brokers ${down.join(', ')} are down. `}
+      {[...groupedBy(down, stateOf)].map(([state, brokers]) => {
+        const ids = brokers.map(({ nodeId }) => nodeId).join(', ');
+        return brokers.length === 1 ? `Broker ${ids} is ${state}. ` : `Brokers ${ids} are ${state}. `;
+      })}
       {leaderless > 0 && `${plural(leaderless, 'partition')} ${leaderless === 1 ? 'has' : 'have'} no leader. `}
       <a href={href(['cluster'])}>Show the cluster</a>
     </Notice>

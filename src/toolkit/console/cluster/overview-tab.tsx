@@ -53,7 +53,7 @@ export function OverviewTab({
       cell: ({ nodeId }) => <a href={href(['cluster'], { tab: 'settings', broker: nodeId })}>Broker {nodeId}</a>,
     },
     { title: 'State', cell: (broker) => <Badge tone={STATE_TONES[stateOf(broker)]}>{stateOf(broker)}</Badge> },
-    { title: 'Address', cell: (broker) => <Address broker={broker} /> },
+    { title: 'Address', isMinor: true, cell: (broker) => <Address broker={broker} /> },
     {
       title: 'Roles',
       isMinor: true,
@@ -138,7 +138,7 @@ export function OverviewTab({
   );
 }
 
-function stateOf({ state, localState }: BrokerStatus): keyof typeof STATE_TONES {
+export function stateOf({ state, localState }: BrokerStatus): keyof typeof STATE_TONES {
   return localState === null || localState === 'running' ? state : localState;
 }
 

@@ -8,7 +8,7 @@ import { ApiError, call } from '../shell/api.ts';
 import { type Polled, refresh, usePoll } from '../shell/polling.ts';
 import { confirm } from '../ui/confirm.tsx';
 import { Dialog, Field } from '../ui/dialog.tsx';
-import { formatBytes, formatCount, plural } from '../ui/format.ts';
+import { formatBytes, formatCount, formatTime, plural } from '../ui/format.ts';
 import { Loaded, Notice, Section } from '../ui/layout.tsx';
 import { type Column, Table } from '../ui/table.tsx';
 import { toast } from '../ui/toast.tsx';
@@ -110,8 +110,9 @@ function ResetSection({ isEnabled }: { isEnabled: boolean }): JSX.Element {
 
   const columns: Column<Snapshot>[] = [
     { title: 'Snapshot', cell: ({ id }) => <code>{id}</code> },
+    { title: 'Taken', cell: ({ time }) => time !== undefined && formatTime(time) },
     { title: 'Topics', isNumeric: true, isMinor: true, cell: ({ topics }) => formatCount(topics) },
-    { title: 'Records', isNumeric: true, cell: ({ records }) => formatCount(records) },
+    { title: 'Records', isNumeric: true, isMinor: true, cell: ({ records }) => formatCount(records) },
     { title: 'Size', isNumeric: true, isMinor: true, cell: ({ bytes }) => formatBytes(bytes) },
     {
       title: '',
@@ -174,8 +175,10 @@ function ResetDialog({ snapshot, onClose }: { snapshot?: string; onClose: () => 
   return (
     <Dialog title={`Reset to ${target}?`} submitLabel="Reset" isDestructive onSubmit={reset} onClose={onClose}>
       <p>
-        All records are replaced by those of {target}, and settings and committed offsets are restored. Faults, events
-        and other groups without members are removed. This cannot be undone.
+        {snapshot === undefined
+          ? 'All records and committed offsets are deleted, including those that a data directory had before the start. Only the seeds and the settings of the start are restored.'
+          : `All records are replaced by those of ${target}, and settings and committed offsets are restored.`}{' '}
+        Faults, events and other groups without members are removed. This cannot be undone.
       </p>
       <label class="row">
         <input

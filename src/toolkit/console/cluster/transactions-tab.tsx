@@ -121,7 +121,13 @@ function askToAbort(transaction: OpenTransaction): void {
     submitLabel: 'Abort transaction',
     async action() {
       await (transactionalId === null ? abortIn(partitions) : abortOngoing(transactionalId, transaction));
-      toast('Aborted the transaction.');
+      const open = await call('listTransactions', {}).catch(() => []);
+      const isPending = open.some((each) => each.transactionalId === transactionalId && each.state === 'PrepareAbort');
+      toast(
+        isPending
+          ? 'The abort is decided, and completes when each of its partitions has a leader.'
+          : 'Aborted the transaction.',
+      );
     },
   });
 }

@@ -10,8 +10,9 @@ import { usePoll } from '../shell/polling.ts';
 import { href, navigate, useRoute } from '../shell/route.ts';
 import { withSample } from '../ui/chart.tsx';
 import { confirm } from '../ui/confirm.tsx';
-import { useKeptForDialog } from '../ui/dialog.tsx';
+import { useGuard, useKeptForDialog } from '../ui/dialog.tsx';
 import { formatCount } from '../ui/format.ts';
+import { groupGuard } from '../ui/guards.ts';
 import { Empty, ErrorNotice, Loaded, Notice, Page, Stats, Tabs } from '../ui/layout.tsx';
 import { Text } from '../ui/text.tsx';
 import { toast } from '../ui/toast.tsx';
@@ -55,6 +56,7 @@ export function GroupView({ group: id }: { group: string }): JSX.Element {
   const tabs = TABS.map((each) => ({ title: each.title, href: href(['groups', id], { tab: each.id }) }));
   const isMissing = hasCode(polled.error, 'OTTLA_NOT_FOUND');
   const group = isMissing ? undefined : polled.data;
+  useGuard(group && groupGuard(group));
 
   return (
     <Page
@@ -154,6 +156,11 @@ function Totals({ group, disconnected }: { group: GroupDetails; disconnected: re
           <a href={href(['groups', group.id], { tab: 'members' })}>Expire</a>.
         </p>
       )}
+      {members.length + partitions.length === 0 && (
+        <p class="muted" id={IN_USE_NOTE_ID}>
+          The group has no offsets, so there is nothing to seek.
+        </p>
+      )}
       {!areAllGone && (
         <p class="muted" id={IN_USE_NOTE_ID}>
           To seek or delete the group, stop its members first.
@@ -172,7 +179,7 @@ function Actions({ group, onSeek }: { group: GroupDetails; onSeek: () => void })
       <button
         type="button"
         disabled={isInUse || group.partitions.length === 0}
-        aria-describedby={note}
+        aria-describedby={IN_USE_NOTE_ID}
         onClick={onSeek}
       >
         Seek

@@ -58,10 +58,14 @@ export function SeekDialog({ group, initial, onClose }: SeekDialogProps): JSX.El
     ...(topic === '' ? {} : { topic }),
     ...(partition === '' ? {} : { partition: Number(partition) }),
   };
-  const preview = usePreview(input, (asked, signal) => call('seekGroup', { ...asked, dryRun: true }, signal));
+  // An error about the members ends when they have left.
+  const preview = usePreview(input && { input, memberCount: group.members.length }, (asked, signal) =>
+    call('seekGroup', { ...asked.input, dryRun: true }, signal),
+  );
 
   const seek = async (): Promise<void> => {
-    const changed = await call('seekGroup', input!);
+    if (input === null) throw new Error(`Enter ${target === 'time' ? 'a time from 1970 on' : 'the new position'}.`);
+    const changed = await call('seekGroup', input);
     toast(`${isShare ? 'Set new start' : 'Committed new'} offsets for ${plural(changed.length, 'partition')}.`);
   };
 
@@ -73,7 +77,6 @@ export function SeekDialog({ group, initial, onClose }: SeekDialogProps): JSX.El
       title="Change the group's offsets?"
       submitLabel="Seek"
       isDestructive
-      isDisabled={input === null}
       preview={preview}
       onSubmit={seek}
       onClose={onClose}

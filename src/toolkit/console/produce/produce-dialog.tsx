@@ -106,7 +106,7 @@ export function ProduceDialog({
     const path = `/topics/${encodeURIComponent(topic)}/records${query.size === 0 ? '' : `?${query}`}`;
     const response = await request(path, { method: 'POST', body }).catch((error: Error) => {
       // The path of a field begins with the record's place in the call, which has only this record.
-      error.message = error.message.replace(/^records\[0\]\./, '');
+      error.message = error.message.replace(/^.*?records\[0\](\.?)/, (_, dot) => (dot ? '' : 'The record'));
       throw error;
     });
 

@@ -52,7 +52,7 @@ export function FilterBar({ search, filter, error }: FilterBarProps): JSX.Elemen
     <>
       <div class="row record-filters">
         <SearchBox search={search} />
-        <form class="row" onSubmit={submit}>
+        <form class="row" data-pending={typed.trim() !== filter.trim() || undefined} onSubmit={submit}>
           <input
             ref={input}
             class="mono"

@@ -84,7 +84,7 @@ export function JumpBox({ jump, edge }: { jump: Jump | null; edge: 'start' | 'en
     setTyped(input.value);
   };
   return (
-    <form class="record-jump" onSubmit={submit}>
+    <form class="record-jump" data-pending={typed !== current || undefined} onSubmit={submit}>
       <input
         aria-label="Go to offset or time"
         placeholder="Go to offset or time"
@@ -102,5 +102,9 @@ export function timeText(timestamp: number): string {
 }
 
 export function jumpInputText(jump: Jump | null): string {
-  return jump === null ? '' : 'offset' in jump ? String(jump.offset) : timeText(jump.timestamp);
+  if (jump === null) return '';
+  if ('offset' in jump) return jumpText(jump);
+  const local = timeText(jump.timestamp);
+  // The clocks repeat an hour in autumn, and a local time means its first pass.
+  return jumpText(parseJump(local) ?? jump) === jumpText(jump) ? local : jumpText(jump);
 }

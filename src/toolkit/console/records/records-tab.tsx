@@ -91,6 +91,13 @@ export function RecordsTab({ topic, partitionCount, hasRecords }: RecordsTabProp
     setQuery({ record: undefined });
   };
   useEscape(close);
+  // These dialogs act on what the page shows, which includes text that was typed without Enter.
+  const openWithTyped = (name: 'download' | 'copy'): void => {
+    const forms = [...document.querySelectorAll<HTMLFormElement>('.records form[data-pending]')];
+    if (!forms.every((form) => form.reportValidity())) return;
+    for (const form of forms) form.requestSubmit();
+    setDialog(name);
+  };
   const closeDialog = (): void => setDialog(null);
 
   return (
@@ -114,10 +121,10 @@ export function RecordsTab({ topic, partitionCount, hasRecords }: RecordsTabProp
           <button type="button" onClick={() => setDialog('columns')}>
             Columns
           </button>
-          <button type="button" disabled={isFilterInvalid} onClick={() => setDialog('download')}>
+          <button type="button" disabled={isFilterInvalid} onClick={() => openWithTyped('download')}>
             Download
           </button>
-          <button type="button" disabled={isFilterInvalid} onClick={() => setDialog('copy')}>
+          <button type="button" disabled={isFilterInvalid} onClick={() => openWithTyped('copy')}>
             Copy to topic
           </button>
         </span>

@@ -5,8 +5,9 @@ import type { SchemaDetails } from '../../public/schemas.ts';
 import { call, hasCode } from '../shell/api.ts';
 import { type Polled, usePoll } from '../shell/polling.ts';
 import { href, setQuery, useRoute, wholeNumberIn } from '../shell/route.ts';
-import { useKeptForDialog } from '../ui/dialog.tsx';
+import { useGuard, useKeptForDialog } from '../ui/dialog.tsx';
 import { formatCount } from '../ui/format.ts';
+import { subjectGuard } from '../ui/guards.ts';
 import { Badge, Empty, Loaded, Page, Section, Stats } from '../ui/layout.tsx';
 import { CopyButton } from '../values/controls.tsx';
 import { CompatibilityDialog } from './compatibility-dialog.tsx';
@@ -26,6 +27,7 @@ export function SubjectView({ subject }: { subject: string }): JSX.Element {
     stopsOn: isRegistryOff,
   });
   const polled = useKeptForDialog(current, ({ data }) => data?.subject);
+  useGuard(polled.data && subjectGuard(polled.data));
   const close = (): void => setDialog(null);
 
   const actions = polled.data && (

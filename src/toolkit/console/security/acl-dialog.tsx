@@ -1,10 +1,12 @@
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
+import { doubtAbout } from '../../control-api/security/acl-mistakes.ts';
 import type { Acl, AclRule } from '../../public/security.ts';
 import { call } from '../shell/api.ts';
-import { Dialog, Field } from '../ui/dialog.tsx';
+import { Dialog, Field, STAY_OPEN } from '../ui/dialog.tsx';
 import { useForm, VERBATIM } from '../ui/form.ts';
 import { plural } from '../ui/format.ts';
+import { Notice } from '../ui/layout.tsx';
 import { Options } from '../ui/options.tsx';
 import { toast } from '../ui/toast.tsx';
 import { aclText, labelOf, OPERATIONS, RESOURCE_LABELS, type ResourceType, resourceOf } from './acl-terms.ts';
@@ -31,6 +33,9 @@ const EMPTY_FORM = {
 export function AclDialog({ existing, onClose }: { existing: readonly Acl[]; onClose: () => void }): JSX.Element {
   const [form, bound] = useForm(EMPTY_FORM);
   const [checked, setChecked] = useState<readonly Acl['operation'][]>([]);
+  const [questioned, setQuestioned] = useState<string | null>(null);
+  const doubt = doubtAbout(form.principal.trim());
+  const isQuestioned = questioned === form.principal;
   const isShortcut = form.access === 'producer' || form.access === 'consumer';
   const hasName = isShortcut || form.resourceType !== 'CLUSTER';
   const offered = ['ALL', ...OPERATIONS[form.resourceType]] as const;
@@ -38,18 +43,22 @@ export function AclDialog({ existing, onClose }: { existing: readonly Acl[]; onC
   const toggle = (operation: Acl['operation']): void =>
     setChecked((last) => (last.includes(operation) ? last.filter((each) => each !== operation) : [...last, operation]));
 
-  const add = async (): Promise<void> => {
+  const add = async (): Promise<unknown> => {
+    if (doubt !== null && !isQuestioned) {
+      setQuestioned(form.principal);
+      return STAY_OPEN;
+    }
     const operations = offered.filter((operation) => checked.includes(operation));
     const known = new Set(existing.map(aclText));
     const acls = await call('addAcls', { acls: [ruleOf(form, operations)] });
     const knownCount = acls.filter((acl) => known.has(aclText(acl))).length;
-    toast(
+    return toast(
       `Added ${plural(acls.length - knownCount, 'ACL')}.${knownCount > 0 ? ` ${knownCount} existed already.` : ''}`,
     );
   };
 
   return (
-    <Dialog title="Add ACLs" submitLabel="Add" onSubmit={add} onClose={onClose}>
+    <Dialog title="Add ACLs" submitLabel={isQuestioned ? 'Add anyway' : 'Add'} onSubmit={add} onClose={onClose}>
       <div class="fields">
         <Field label="Principal" hint="A user's name, or User:* for everyone.">
           <input required {...VERBATIM} {...bound('principal')} />
@@ -122,6 +131,7 @@ export function AclDialog({ existing, onClose }: { existing: readonly Acl[]; onC
           <input placeholder="Any" {...VERBATIM} {...bound('host')} />
         </Field>
       </div>
+      {isQuestioned && <Notice tone="warn">{doubt} The ACLs may have no effect.</Notice>}
     </Dialog>
   );
 }

@@ -77,9 +77,15 @@ export function AclsTab(): JSX.Element {
               buttons(principal !== null && !query.get('search')?.trim() ? ofPrincipal(acls) : matches)
             }
           >
-            <Empty title="No ACLs yet">
-              Only super users have access, unless <code>allow.everyone.if.no.acl.found</code> is true.
-            </Empty>
+            {acls.length > 0 ? (
+              <Empty title="No ACL names this user">
+                It may still have access through <code>User:*</code>, or as a super user.
+              </Empty>
+            ) : (
+              <Empty title="No ACLs yet">
+                Only super users have access, unless <code>allow.everyone.if.no.acl.found</code> is true.
+              </Empty>
+            )}
           </FilteredTable>
         )}
       </Permitted>

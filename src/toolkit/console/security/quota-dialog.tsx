@@ -29,6 +29,8 @@ export function QuotaDialog({
   const entity = quota ? entityOf(quota) : Object.fromEntries(fields.map((field) => [field, form[field].trim()]));
   const units = 'ip' in entity ? IP_LIMITS : CLIENT_LIMITS;
 
+  const exists = async (): Promise<boolean> =>
+    (await call('listQuotas', {})).some((each) => entityText(each) === entityText(entity));
   const save = async (): Promise<void> => {
     // Only the changes are sent, so that an empty field cannot remove a limit that this form has not shown.
     const changed = Object.keys(units).filter((name) => limits[name] !== initial[name]);
@@ -48,6 +50,7 @@ export function QuotaDialog({
   return (
     <Dialog
       title={quota ? `Quota of ${entityText(quota)}` : 'Add a quota'}
+      guard={quota && { name: 'The quota', isUnchanged: exists }}
       submitLabel="Save"
       onSubmit={save}
       onClose={onClose}

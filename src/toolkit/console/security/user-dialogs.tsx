@@ -4,6 +4,7 @@ import { call } from '../shell/api.ts';
 import { broker } from '../shell/broker.ts';
 import { Dialog, Field } from '../ui/dialog.tsx';
 import { useForm, VERBATIM } from '../ui/form.ts';
+import { userGuard } from '../ui/guards.ts';
 import { Notice } from '../ui/layout.tsx';
 import { toast } from '../ui/toast.tsx';
 
@@ -11,7 +12,7 @@ export function isOwnUser(name: string): boolean {
   return broker.value?.principal === `User:${name}`;
 }
 
-export function AddUserDialog({ users, onClose }: { users: readonly ScramUser[]; onClose: () => void }): JSX.Element {
+export function AddUserDialog({ onClose }: { onClose: () => void }): JSX.Element {
   const [{ name, password, mechanism }, bound] = useForm({
     name: '',
     password: '',
@@ -21,7 +22,7 @@ export function AddUserDialog({ users, onClose }: { users: readonly ScramUser[];
     const user = name.trim();
     if (user === '') throw new Error('Enter a name.');
     // The operation would replace that user's password.
-    if (users.some((each) => each.name === user)) {
+    if ((await call('listUsers', {})).some((each) => each.name === user)) {
       throw new Error(`User ${user} already exists. Choose another name, or change its password in the list.`);
     }
     await call('setUser', { user, password, ...(mechanism !== '' && { mechanism }) });
@@ -62,7 +63,13 @@ export function PasswordDialog({ user, onClose }: { user: ScramUser; onClose: ()
     toast(`Changed the password of ${name}.`);
   };
   return (
-    <Dialog title={`Change the password of ${name}`} submitLabel="Save" onSubmit={save} onClose={onClose}>
+    <Dialog
+      title={`Change the password of ${name}`}
+      guard={userGuard(name)}
+      submitLabel="Save"
+      onSubmit={save}
+      onClose={onClose}
+    >
       <Field label="New password" hint="Clients need it at their next SCRAM login.">
         <input required type="password" autocomplete="new-password" {...bound('password')} />
       </Field>

@@ -7,6 +7,7 @@ import { usePoll } from '../shell/polling.ts';
 import { href } from '../shell/route.ts';
 import { confirm } from '../ui/confirm.tsx';
 import { FilteredTable } from '../ui/filtered-table.tsx';
+import { userGuard } from '../ui/guards.ts';
 import { Empty, Notice } from '../ui/layout.tsx';
 import { RowAction } from '../ui/row-action.tsx';
 import type { Column } from '../ui/table.tsx';
@@ -78,7 +79,7 @@ export function UsersTab(): JSX.Element {
             The users of <code>--user</code>, and those who log in with PLAIN, OAuth or a certificate, are not stored
             and not listed.
           </small>
-          {isAdding && <AddUserDialog users={users} onClose={() => setAdding(false)} />}
+          {isAdding && <AddUserDialog onClose={() => setAdding(false)} />}
           {edited && <PasswordDialog user={edited} onClose={() => setEdited(null)} />}
         </>
       )}
@@ -96,6 +97,7 @@ function askToDelete({ name }: ScramUser): void {
       </>
     ),
     submitLabel: 'Delete user',
+    guard: userGuard(name),
     async action() {
       await call('deleteUser', { user: name });
       toast(`Deleted user ${name}.`);

@@ -7,8 +7,9 @@ import { RecordsTab } from '../records/records-tab.tsx';
 import { ApiError, call } from '../shell/api.ts';
 import { usePoll } from '../shell/polling.ts';
 import { href, useRoute } from '../shell/route.ts';
-import { useKeptForDialog } from '../ui/dialog.tsx';
+import { useGuard, useKeptForDialog } from '../ui/dialog.tsx';
 import { formatBytes, formatCompact, formatCount, plural } from '../ui/format.ts';
+import { topicGuard } from '../ui/guards.ts';
 import { Badge, Empty, Loaded, Page, Stats, Tabs } from '../ui/layout.tsx';
 import { askToDeleteTopic } from './delete-topic.tsx';
 import { GroupsTab } from './groups-tab.tsx';
@@ -34,6 +35,7 @@ export function TopicView({ topic }: { topic: string }): JSX.Element {
   const latest = usePoll((signal) => statisticsOf(topic, rates, signal), { key: topic });
   const polled = useKeptForDialog(latest, ({ data }) => data?.id);
   const statistics = polled.data;
+  useGuard(statistics && topicGuard(topic, statistics.id));
   const hasExisted = useRef(false);
   if (statistics) hasExisted.current = true;
 

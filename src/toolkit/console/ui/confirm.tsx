@@ -1,12 +1,14 @@
 import type { ComponentChildren, JSX } from 'preact';
 import { Store, useStore } from '../shell/store.ts';
 import { Dialog } from './dialog.tsx';
+import type { Guard } from './guards.ts';
 
 export interface Question {
   readonly title: string;
   /** What will be lost. */
   readonly consequence: ComponentChildren;
   readonly submitLabel: string;
+  readonly guard?: Guard;
   readonly action: () => Promise<unknown>;
 }
 
@@ -22,9 +24,9 @@ export function confirm(asked: Question): void {
 export function Confirmation(): JSX.Element | null {
   const asked = useStore(question);
   if (asked === null) return null;
-  const { title, consequence, submitLabel, action } = asked;
+  const { consequence, action, ...props } = asked;
   return (
-    <Dialog title={title} submitLabel={submitLabel} isDestructive onSubmit={action} onClose={() => question.set(null)}>
+    <Dialog {...props} isDestructive onSubmit={action} onClose={() => question.set(null)}>
       <p>{consequence}</p>
     </Dialog>
   );

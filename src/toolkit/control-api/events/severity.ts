@@ -43,6 +43,7 @@ const SEVERITIES: Readonly<Record<EventKind, Severity>> = {
 
 export function severityOf({ kind, details }: KafkaEvent): Severity {
   if (kind === 'transaction-aborted' && details['cause'] === 'timeout') return 'warn';
+  if (kind === 'member-timed-out' && details['cause'] === 'administrator') return 'neutral';
   const isUncleanElection = kind === 'leader-changed' && details['cause'] === 'unclean-election';
   if (isUncleanElection && details['isLossPossible'] !== false) return 'bad';
   return SEVERITIES[kind] ?? 'neutral';

@@ -1573,6 +1573,7 @@ export const TYPES = {
           'no-members',
           'not-fetching',
           'not-committing',
+          'behind',
           'deleted-unread',
           'rebalancing',
           'no-leader',
@@ -1772,6 +1773,11 @@ export const TYPES = {
         type: 'integer',
         description: 'The number of partitions in that sum. Sums of different partitions give no rate.',
       },
+      behind: {
+        type: 'boolean',
+        description:
+          'It is true if the group has stood still with lag in a partition for some time, and absent otherwise.',
+      },
     },
     required: ['topic', 'lag', 'committed', 'partitionCount'],
   },
@@ -1951,6 +1957,7 @@ export const TYPES = {
       topics: { type: 'integer' },
       records: { type: 'integer' },
       bytes: { type: 'integer' },
+      time: { type: 'integer', description: 'When it was taken, in milliseconds since the epoch.' },
     },
     required: ['id', 'topics', 'records', 'bytes'],
   },

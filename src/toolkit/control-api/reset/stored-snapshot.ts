@@ -14,6 +14,8 @@ export interface StoredSnapshot<Bytes = Buffer> {
   readonly shareGroups?: readonly StoredShareGroup[] | undefined;
   /** The dynamic configs of brokers, groups and client metrics. Listener, TLS and SASL settings are left out. */
   readonly configs: readonly StoredConfigs[];
+  /** When a caller took it. An export does not have it. */
+  readonly time?: number;
 }
 
 export interface StoredTopic<Bytes = Buffer> {
@@ -117,7 +119,13 @@ export function summaryOf(id: string, stored: StoredSnapshot): Snapshot {
   for (const { batches } of stored.topics.flatMap((topic) => topic.partitions)) {
     for (const position of batchPositions(batches)) records += batch.recordCount(batches, position);
   }
-  return { id, topics: stored.topics.length, records, bytes: sizeOf(stored) };
+  return {
+    id,
+    topics: stored.topics.length,
+    records,
+    bytes: sizeOf(stored),
+    ...(stored.time !== undefined && { time: stored.time }),
+  };
 }
 
 /** Returns the content of a snapshot that a broker in this process took, or undefined for any other object. */

@@ -37,7 +37,7 @@ interface BrokerContent {
 export function takeSnapshot(session: Session): Promise<Snapshot> {
   const id = Buffer.from(session.random.bytes(6)).toString('hex');
   return whileHeld(session, { action: 'take a snapshot', removesFaults: false }, async (cluster) => {
-    const snapshot = await readCluster(cluster);
+    const snapshot = { ...(await readCluster(cluster)), time: session.clock.nowMs() };
     assertSize(sizeOf(snapshot));
     cluster.home.service(SnapshotStore).assertRoomFor(snapshot);
     await cluster.callAll(putSnapshot, { id, snapshot: new SnapshotInTransit(snapshot) });

@@ -5,10 +5,14 @@ import type { Acl } from '../../public/security.ts';
 
 /** Returns a warning about the first ACL that Kafka accepts, but that is unlikely to match what its author meant. */
 export function likelyMistake(acls: readonly Acl[]): string | null {
-  const foreign = acls.find(({ principal }) => !principal.startsWith('User:'));
-  if (foreign !== undefined) return notOfLogin(foreign.principal);
-  const list = acls.find(({ principal }) => principal.includes(',') && !principal.includes('='));
-  return list === undefined ? certainMistake(acls) : notOfList(list.principal);
+  return certainMistake(acls) ?? acls.map(({ principal }) => doubtAbout(principal)).find(Boolean) ?? null;
+}
+
+/** A name without a type is that of a user. */
+export function doubtAbout(principal: string): string | null {
+  if (principal.includes(':') && !principal.startsWith('User:'))
+    return `${notOfLogin(principal)} If that is a user's name, put User: before it.`;
+  return principal.includes(',') && !principal.includes('=') ? notOfList(principal) : null;
 }
 
 /** Unlike `likelyMistake`, this accepts a comma in a name, and the types of principals that a custom authorizer may know. */
@@ -23,7 +27,7 @@ export function certainMistake(acls: readonly Acl[]): string | null {
     if (padded !== undefined) return `The spaces around ${quoted(padded)} are part of the name.`;
     if (name === WILDCARD && patternType === 'LITERAL') continue;
     if (name.includes(WILDCARD)) {
-      return `The * in ${quoted(name)} is not a wildcard. Use a literal * alone, or a prefix with --prefixed or patternType.`;
+      return `The * in ${quoted(name)} is not a wildcard. Use a * alone, or leave it out and make the ACL a prefixed one.`;
     }
     if (resourceType !== 'TOPIC') continue;
     if (/[^\w.-]/.test(name)) {

@@ -26,7 +26,7 @@ export function exportedWithBytes(stored: StoredSnapshot): ExportedSnapshot {
   return { format: FORMAT, version: VERSION, content: exportedFields(stored) };
 }
 
-function exportedFields(stored: StoredSnapshot): StoredSnapshot {
+function exportedFields({ time: _, ...stored }: StoredSnapshot): StoredSnapshot {
   const topics = stored.topics.map((topic) => ({
     ...topic,
     partitions: topic.partitions.map(({ startOffset, endOffset, batches }) => ({ startOffset, endOffset, batches })),

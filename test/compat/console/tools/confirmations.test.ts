@@ -9,6 +9,7 @@ import {
   rowsOf,
   screenshots,
 } from '../../../support/clients/browser.ts';
+import { ORDERS } from '../../../support/clients/default-groups.ts';
 import { transactionalProducer } from '../../../support/clients/open-transactions.ts';
 import { startTestkit } from '../../../support/clusters/front-ends.ts';
 import { suiteTitle } from '../../../support/toolchain.ts';
@@ -43,6 +44,52 @@ describe.skipIf(browser.kind === 'missing')(suiteTitle("the console's confirmati
     await page.locator('dialog').waitFor({ state: 'detached' });
   });
 
+  test('download and copy with a filter that was typed without Enter', async () => {
+    const kafka = await startTestkit('broker', { topics: [ORDERS, { name: 'copy' }] });
+    const page = await openConsole(kafka, '#/topics/orders');
+    await page.getByRole('textbox', { name: 'Filter' }).fill('value.id < 7');
+    await buttonOf(page, 'Download').click();
+    await closeDialog(page, 'Download');
+    await page.getByText('Downloaded 7 records.').waitFor();
+    await page.getByRole('textbox', { name: 'Filter' }).fill('value.id < 9');
+    await page.getByLabel('Go to offset or time').fill('1');
+    await buttonOf(page, 'Copy to topic').click();
+    await enter(page, 'To topic', 'copy');
+    await buttonOf(page, 'Copy 6 records').waitFor();
+  });
+
+  test('copy up to the second pass of the hour that autumn repeats', async () => {
+    const records = ['00:30', '01:15', '01:45'].map((time) => ({
+      value: 1,
+      timestamp: Date.parse(`2026-10-25T${time}Z`),
+    }));
+    const kafka = await startTestkit('broker', { topics: [{ name: 'orders', records }, { name: 'copy' }] });
+    const page = await openConsole(kafka, '#/topics/orders?at=2026-10-25T01:20:00.000Z', {
+      timezoneId: 'Europe/Berlin',
+    });
+    await buttonOf(page, 'Copy to topic').click();
+    await enter(page, 'To topic', 'copy');
+    await buttonOf(page, 'Copy 2 records').waitFor();
+  });
+
+  test('question a principal that no login has, and say that a user has no ACLs', async () => {
+    const httpCredentials = { username: 'admin', password: 'secret' };
+    const kafka = await startTestkit('broker', { users: [httpCredentials], acl: true });
+    const page = await openConsole(kafka, '#/security?principal=User:bob', { httpCredentials });
+    await buttonOf(page, 'Add ACLs').click();
+    const dialog = page.getByRole('dialog');
+    await dialog.getByLabel('Topic').fill('orders');
+    for (const principal of ['bob, bobby', 'Usr:bob', 'svc:app']) {
+      await dialog.getByLabel('Principal').fill(principal);
+      await buttonOf(dialog, 'Add').click();
+      await dialog.getByText(`"${principal}"`).waitFor();
+    }
+    expect(await kafka.acls()).toEqual([]);
+    await screenshots(page, 'acl-question');
+    await closeDialog(page, 'Add anyway');
+    await page.getByText('No ACL names this user').waitFor();
+  });
+
   test('refuse a misspelt topic to keep, survive a second Enter, and say what the registry loses', async () => {
     const kafka = await startTestkit('broker');
     await kafka.produce('keepme', [{ value: 'v' }]);
@@ -50,6 +97,7 @@ describe.skipIf(browser.kind === 'missing')(suiteTitle("the console's confirmati
     const page = await openConsole(kafka, '#/cluster?tab=testing', REFUSALS);
     await buttonOf(page, 'Reset to startup').press('Enter');
     await expectTexts(page.locator(':focus')).toEqual(['Cancel']);
+    await page.getByText('including those that a data directory had before the start').waitFor();
     await enter(page, 'Topics to keep', 'keepmee');
     await page.getByText('Did you mean "keepme"?').waitFor();
     await closeDialog(page, 'Cancel');

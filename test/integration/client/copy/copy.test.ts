@@ -49,6 +49,20 @@ it.each([
   expect(await numbersOf(to)).toBe(expected);
 });
 
+it('gives "now" the time of the dry run whose start it continues', async () => {
+  const step = async (fields) =>
+    (await call(address(), 'POST /api/v1/topics/aging/copy', { body: { to: 'aged', filter: 'time < now', ...fields } }))
+      .json;
+  const timestamp = Date.now() + 3000;
+  await kafka.produce('aging', [
+    { value: 'old', timestamp: START },
+    { value: 'new', timestamp },
+  ]);
+  const { copied, startCursor: cursor } = await step({ dryRun: true });
+  await expect.poll(Date.now, { timeout: 10_000 }).toBeGreaterThan(timestamp);
+  expect([copied, (await step({ cursor })).copied]).toEqual([1, 1]);
+});
+
 it('keeps partitions and timestamps on request, and writes nothing if partitions are missing', async () => {
   const options = { to: 'exact', keepPartitions: true, keepTimestamps: true };
   await kafka.createTopic('exact', { partitions: 1 });

@@ -1013,7 +1013,7 @@ class Advice:
 class Finding:
     """One reason why a consumer may get no records."""
 
-    cause: Literal["started-at-latest", "caught-up", "empty-topic", "idle-members", "mixed-subscriptions", "stuck-at-record", "slow-handler", "open-transaction", "no-members", "not-fetching", "not-committing", "deleted-unread", "rebalancing", "no-leader", "offset-out-of-range", "partitions-unassigned", "address-unreachable", "login-denied", "access-denied", "request-rejected", "record-rejected", "internal-topic-unavailable", "streams-group-blocked", "fault-hit", "disk-full", "broker-paused", "topic-recreated", "producer-fenced", "transaction-aborted", "schema-rejected", "injected-error", "initial-rebalance-delay", "unknown"]  # noqa: E501
+    cause: Literal["started-at-latest", "caught-up", "empty-topic", "idle-members", "mixed-subscriptions", "stuck-at-record", "slow-handler", "open-transaction", "no-members", "not-fetching", "not-committing", "behind", "deleted-unread", "rebalancing", "no-leader", "offset-out-of-range", "partitions-unassigned", "address-unreachable", "login-denied", "access-denied", "request-rejected", "record-rejected", "internal-topic-unavailable", "streams-group-blocked", "fault-hit", "disk-full", "broker-paused", "topic-recreated", "producer-fenced", "transaction-aborted", "schema-rejected", "injected-error", "initial-rebalance-delay", "unknown"]  # noqa: E501
     problem: bool
     """It is false for a fact that may be intended, such as a group that has caught up."""
     message: str
@@ -1138,6 +1138,8 @@ class FlowRead:
     """
     partition_count: int
     """The number of partitions in that sum. Sums of different partitions give no rate."""
+    behind: bool | None = dataclasses.field(default=None, kw_only=True)
+    """It is true if the group has stood still with lag in a partition for some time, and absent otherwise."""
 
 
 @dataclasses.dataclass(frozen=True)
@@ -1249,6 +1251,8 @@ class Snapshot:
     topics: int
     records: int
     bytes: int
+    time: int | None = dataclasses.field(default=None, kw_only=True)
+    """When it was taken, in milliseconds since the epoch."""
 
 
 @dataclasses.dataclass(frozen=True)

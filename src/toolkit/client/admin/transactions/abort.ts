@@ -103,8 +103,20 @@ export async function fenceProducer(client: ClusterClient, transactionalId: stri
       { request: initProducerIdRequest, response: initProducerIdResponse },
       { body: { transactionalId, transactionTimeoutMs } },
     );
+    if (errorName(body.errorCode) === 'CONCURRENT_TRANSACTIONS' && (await awaitsLeader(client, transactionalId)))
+      return;
     assertSuccess(`abort the transaction of ${quoted(transactionalId)}`, body);
   });
+}
+
+/** Whether an abort is decided, but lacks its marker in a partition that has no leader. */
+async function awaitsLeader(client: ClusterClient, transactionalId: string): Promise<boolean> {
+  const { transactionState, topics } = await transactionOf(client, transactionalId);
+  if (transactionState !== 'PrepareAbort') return false;
+  const pending = new Map(topics.map(({ topic, partitions }) => [topic, partitions]));
+  return (await client.metadata([...pending.keys()])).topics.some(({ name, partitions }) =>
+    partitions.some(({ partitionIndex, leaderId }) => leaderId < 0 && pending.get(name!)?.includes(partitionIndex)),
+  );
 }
 
 function abortHanging(client: ClusterClient, position: TransactionPosition): Promise<void> {

@@ -11,9 +11,11 @@ import org.jspecify.annotations.Nullable;
  * @param committed The sum of the committed offsets, whose growth gives the rate of reads. It is null if there are
  * none. A partition without a commit adds the offset at which the group was seen to start.
  * @param partitionCount The number of partitions in that sum. Sums of different partitions give no rate.
+ * @param behind It is true if the group has stood still with lag in a partition for some time, and absent otherwise.
  */
 public record FlowRead(
     String topic,
     @Nullable Long lag,
     @Nullable Long committed,
-    int partitionCount) {}
+    int partitionCount,
+    @Nullable Boolean behind) {}
