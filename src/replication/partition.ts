@@ -295,6 +295,9 @@ export class Partition {
   /** Appends synchronously. The caller has checked the leadership. */
   append(records: Buffer, origin: AppendOrigin, nowMs: number, transaction?: TransactionOptions): AppendResult {
     assert(this.isLeader, 'only the leader appends');
+    // A marker releases the records that its transaction held back, so they arrive now for their readers.
+    const isReleasing = origin === 'coordinator' && this.lastStableOffset < this.highWatermark;
+    const releasedOffset = isReleasing ? this.lastStableOffset : undefined;
     const result = this.log.appendAsLeader(records, {
       leaderEpoch: this.#state.leaderEpoch,
       origin,
@@ -303,7 +306,7 @@ export class Partition {
     });
     if (result.kind === 'appended') {
       this.#advancedBytes.appended(result.lastOffset + 1, result.sizeInBytes);
-      this.arrivals.appended(result.firstOffset, nowMs);
+      this.arrivals.appended(releasedOffset ?? result.firstOffset, nowMs);
       this.metrics.appended(result.lastOffset - result.firstOffset + 1, result.sizeInBytes);
       this.#watchWrite(result.written);
     } else {

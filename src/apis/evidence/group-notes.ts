@@ -68,7 +68,7 @@ export interface MemberNote {
   mustRejoin?: boolean;
   /** Null if the subscription is unknown, too long or a pattern. */
   topics: readonly string[] | null;
-  /** The connection on which a client that is no member did not find its `topics`. */
+  /** The connection that asked for the missing `topics` together with others, as a subscription does, and a check does not. */
   topicsFate?: ConnectionFate | undefined;
   /** The subscribed topics of which it has ever held a partition. */
   heldTopics: readonly string[];

@@ -164,12 +164,18 @@ export function groupObservers(
   };
 
   // A connection's Metadata request may come before or after its search for a coordinator.
-  const lookups = new WeakMap<object, { note?: MemberNote | undefined; missing?: readonly string[] | null }>();
+  const lookups = new WeakMap<
+    object,
+    { note?: MemberNote | undefined; missing?: readonly string[] | null; hasOthers?: boolean }
+  >();
   const lookedUp = ({ connection }: RequestContext, news: NonNullable<ReturnType<typeof lookups.get>>): void => {
     const lookup = { ...lookups.get(connection), ...news };
     lookups.set(connection, lookup);
     if (lookup.note && lookup.missing)
-      Object.assign(lookup.note, { topics: lookup.missing, topicsFate: connection.fate });
+      Object.assign(lookup.note, {
+        topics: lookup.missing,
+        topicsFate: lookup.hasOthers ? connection.fate : undefined,
+      });
   };
 
   const administered = (context: RequestContext): void => {
@@ -189,7 +195,7 @@ export function groupObservers(
 
       const names = missing.map(({ name }) => name ?? '');
       if (isNoted(context)) for (const name of names) if (name && fieldText(name) === name) marks.requestedInVain(name);
-      lookedUp(context, { missing: bounded(names) });
+      lookedUp(context, { missing: bounded(names), hasOthers: topics.length > missing.length });
     }),
 
     observerOf(initProducerIdRequest, initProducerIdResponse, ({ transactionalId }, { errorCode }, context) => {

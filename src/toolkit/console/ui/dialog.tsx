@@ -67,7 +67,7 @@ export function Dialog(props: DialogProps): JSX.Element {
   const previewKey = preview && `${preview.key} ${preview.error?.message}`;
   const submitError = failure?.key === previewKey ? failure?.error : undefined;
   const [assertUnchanged, setCheck] = useState(() => checkOf(props.guard ?? guardOfPage));
-  const checked = usePoll(assertUnchanged, { everyMs: 2000 });
+  const checked = usePoll(assertUnchanged);
   const replaced = !isBusy && checked.error instanceof ReplacedError ? checked.error : undefined;
   useLayoutEffect(() => {
     dialog.current?.showModal();

@@ -36,13 +36,15 @@ export function topicGuard(topic: string, id: string | undefined): Guard {
   return { name: `Topic ${topic}`, isUnchanged };
 }
 
-/** A group that was created again has lost its offsets. */
-export function groupGuard({ id, partitions }: GroupDetails): Guard {
+/** A group has no ID, but one that was created again has other offsets. Members may advance them. */
+export function groupGuard({ id, partitions, members }: GroupDetails): Guard {
   const offsetsOf = (all: typeof partitions): Map<string, number> =>
     new Map(all.map(({ topic, partition, committedOffset }) => [`${topic}-${partition}`, committedOffset ?? -1]));
   const isUnchanged = async (): Promise<boolean> => {
     const now = offsetsOf((await call('describeGroup', { group: id })).partitions);
-    return [...offsetsOf(partitions)].every(([name, offset]) => (now.get(name) ?? -1) >= offset);
+    return [...offsetsOf(partitions)].every(([name, offset]) =>
+      members.length > 0 ? (now.get(name) ?? -1) >= offset : (now.get(name) ?? -1) === offset,
+    );
   };
   return { name: 'The group, or an offset of it,', isUnchanged };
 }

@@ -2,7 +2,7 @@
  * Decides where a group is behind: it has had lag at the same committed offset for some time, and had members meanwhile.
  * This needs no guess about whose fetch it was, so it also works for groups that share a client ID.
  */
-import { GroupNotes } from '../../../apis/evidence/group-notes.ts';
+import { GroupNotes, type MemberNote } from '../../../apis/evidence/group-notes.ts';
 import { addBounded } from '../../../apis/evidence/noted-client.ts';
 import { groupedBy } from '../../../base/grouped-by.ts';
 import type { TopicPartition } from '../../../base/topic-partition.ts';
@@ -21,6 +21,8 @@ const STREAMS_STALLED_MS = 62_000;
 /** A consumer that keeps crashing is a member only now and then. After a longer absence, the group starts afresh. */
 const ABSENCE_MAX_MS = 60_000;
 const SHARE_OFFSETS_MAX = 10_000;
+
+type Stay = Pick<MemberNote, 'firstMs' | 'lastMs'>;
 
 export const readArrivals: NodeOperation<readonly (TopicPartition & { offset: number })[], (Arrival | null)[]> = {
   name: 'explain.arrivals',
@@ -68,15 +70,18 @@ export async function findStandstills(
   const places = resting.map(({ topic, partition, offset }) => ({ topic, partition, offset }));
   const brokers = await askAll(owner.cluster, readArrivals, places);
   return resting.flatMap(({ timestampMs = 0, sinceMs: restMs, lag: count }, index) => {
-    const { firstMs = 0, lastMs = 0 } = brokers.map((each) => each?.[index]).find(Boolean) ?? {};
-    const sinceMs = Math.max(restMs, firstMs, Math.min(timestampMs, lastMs));
-    const isBehind = nowMs - sinceMs >= limitMs && sinceMs <= presence.untilMs;
-    return isBehind ? { ...places[index]!, lag: count!, durationMs: nowMs - sinceMs } : [];
+    const arrivals = brokers.flatMap((each) => each?.[index] ?? []);
+    const arrivalMs = highest(arrivals, ({ firstMs, lastMs }) => Math.max(firstMs, Math.min(timestampMs, lastMs)));
+    const waitingMs = Math.max(restMs, arrivalMs);
+    // A record that arrived while the group had no members waits for it from the next join on.
+    const later = presence.stays.filter(({ lastMs }) => lastMs >= waitingMs);
+    const sinceMs = Math.max(waitingMs, Math.min(...later.map(({ firstMs }) => firstMs)));
+    return nowMs - sinceMs >= limitMs ? { ...places[index]!, lag: count!, durationMs: nowMs - sinceMs } : [];
   });
 }
 
 /** Returns the latest period in which the group had members, apart from short absences. */
-function presenceOf({ notes, members, history, nowMs }: GroupCase): { fromMs: number; untilMs: number } | null {
+function presenceOf({ notes, members, history, nowMs }: GroupCase): { fromMs: number; stays: Stay[] } | null {
   if (notes.length === 0) return null;
   const present = new Set(members.map(({ memberId }) => memberId));
   const departures = history.filter(({ kind }) => kind === 'member-left' || kind === 'member-timed-out');
@@ -90,7 +95,7 @@ function presenceOf({ notes, members, history, nowMs }: GroupCase): { fromMs: nu
 
   let fromMs = stays[0]!.firstMs;
   for (const { firstMs, lastMs } of stays) if (lastMs >= fromMs - ABSENCE_MAX_MS) fromMs = Math.min(fromMs, firstMs);
-  return { fromMs, untilMs: stays[0]!.lastMs };
+  return { fromMs, stays };
 }
 
 /** The acknowledgements of a share group are not noted, so its offset counts from the first call that has seen it. */

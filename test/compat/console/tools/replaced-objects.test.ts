@@ -12,7 +12,7 @@ const replaceTopic = async (kafka) => {
 };
 const replaceGroup = async (kafka) => {
   await kafka.deleteGroup('billing');
-  await kafka.seek('billing', { topic: 'orders', to: { offset: 3 } });
+  await kafka.seek('billing', { topic: 'orders', to: 'latest' });
 };
 const replaceSubject = async (kafka) => {
   await kafka.deleteSubject('orders-key');
@@ -38,7 +38,7 @@ describe.skipIf(browser.kind === 'missing')(suiteTitle('a dialog whose object ha
     ['#/schemas/orders-key', 'Delete', 'Delete subject', replaceSubject],
   ] as const)('does nothing at %s, %s', async ([view, opener, submit, change]) => {
     const kafka = await startTestkit('broker', { topics: [ORDERS] });
-    await kafka.seek('billing', { topic: 'orders', to: 'latest' });
+    await kafka.seek('billing', { topic: 'orders', to: { offset: 3 } });
     await kafka.setUser('bob', { password: 'old' });
     await kafka.registerSchema('orders-key', { schema: '"int"' });
     const page = await openConsole(kafka, view, { expectedErrors: /status of 404/ });

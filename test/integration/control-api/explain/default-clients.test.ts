@@ -3,6 +3,7 @@ import kafkajs from 'kafkajs';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { systemClock } from '../../../../src/base/system.ts';
 import { expectCommitted, ORDERS, startGroup, startStuckAndHealthy } from '../../../support/clients/default-groups.ts';
+import { transactionalProducer } from '../../../support/clients/open-transactions.ts';
 import { securedClient, topicsSeenBy } from '../../../support/clients/secured-client.ts';
 import { startTestkit } from '../../../support/clusters/front-ends.ts';
 import { call } from '../http/http-client.ts';
@@ -51,7 +52,21 @@ test('a record that has just arrived does not make an idle group behind, even wi
   expect(await behind()).toEqual(['shipping orders']);
 });
 
-test('a group that had ended before the records arrived is not behind', async () => {
+test('the records of a long transaction count from its commit', async () => {
+  const { kafka, behind, pass } = await start();
+  const consumer = await startGroup(kafka, 'shipping');
+  await expectCommitted(kafka, 'shipping').toEqual([20, 20, 20]);
+  consumer.pause([{ topic: 'orders' }]);
+  const transaction = await (await transactionalProducer(kafka.bootstrapServers, 'checkout'))('orders');
+  pass(20_000);
+  await transaction.commit();
+  await kafka.records('orders', { atLeast: 61 });
+  expect(await behind()).toEqual([]);
+  pass(11_000);
+  expect(await behind()).toEqual(['shipping orders']);
+});
+
+test('a group that had ended before the records arrived is not behind, until it has been back for a while', async () => {
   const { kafka, behind, pass } = await start();
   const consumer = await startGroup(kafka, 'shipping');
   await expectCommitted(kafka, 'shipping').toEqual([20, 20, 20]);
@@ -60,6 +75,10 @@ test('a group that had ended before the records arrived is not behind', async ()
   await kafka.produce('orders', ORDERS.records);
   pass(20_000);
   expect(await behind()).toEqual([]);
+  await startGroup(kafka, 'shipping', { fails: () => true });
+  expect(await behind()).toEqual([]);
+  pass(11_000);
+  expect(await behind()).toEqual(['shipping orders']);
 });
 
 test('a consumer that has moved to another topic leaves a note that no member reads the old one', async () => {
