@@ -414,7 +414,7 @@ const TROUBLED: readonly Pattern[] = [
     maySkip: true,
     async play({ produce, start }) {
       await produce([{}, { isBad: true }, {}]);
-      await start('plain').printed(/Restarting the consumer/);
+      await start('retrying').printed(/Restarting the consumer/);
       await sleep(15_000);
     },
   },

@@ -71,6 +71,8 @@ const FORMS = {
   tail: () => consume({}, { fromBeginning: false }),
   'large-fetches': () => consume({}, { minBytes: 100_000, maxWaitTimeInMs: 12_000 }),
   'never-commits': () => consume({ autoCommit: false }),
+  // These are the defaults. With the test runner's NODE_ENV, kafkajs retries within milliseconds, which load distorts.
+  retrying: () => consume({}, { retry: { initialRetryTime: 300, multiplier: 2, maxRetryTime: 30_000, retries: 5 } }),
   'retry-topic': () => forwardFailures('orders-retry', ['orders', 'orders-retry']),
   'dead-letters': () => forwardFailures('orders-dlt', ['orders']),
   delay: () =>
