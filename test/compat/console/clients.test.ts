@@ -58,9 +58,9 @@ describe.skipIf(browser.kind === 'missing')(suiteTitle('the view of clients and 
     await sendTooMuch();
     const problems = eventsOf(page, 'Problems');
     const removal = containing('Member removed', 'An administrator removed', `Group ${HOSTILE_SHOWN}`);
-    await expectTexts(problems).toEqual([containing('Record rejected', 'Topic setting max.message.bytes'), removal]);
+    await expectTexts(problems).toEqual([containing('Record rejected', 'Topic setting max.message.bytes')]);
     await sendTooMuch();
-    await expectTexts(problems).toEqual([containing('Client checkout', 'MESSAGE_TOO_LARGE', '2 times'), removal]);
+    await expectTexts(problems).toEqual([containing('Client checkout', 'MESSAGE_TOO_LARGE', '2 times')]);
     await expectTexts(rowsOf(page, 'Connected clients')).toEqual([
       containing(`${HOSTILE_SHOWN} not reported User:ANONYMOUS 127.0.0.1 PLAINTEXT`),
       containing('checkout not reported'),
@@ -70,9 +70,6 @@ describe.skipIf(browser.kind === 'missing')(suiteTitle('the view of clients and 
 
     await page.getByLabel('Filter clients').fill('PLATFORMATIC');
     await expectTexts(rowsOf(page, 'Connected clients')).toEqual([containing('dashboard')]);
-    await problems.getByRole('link', { name: HOSTILE_SHOWN }).first().press('Enter');
-    await expectTexts(page.locator('h1')).toEqual([HOSTILE_SHOWN]);
-    await page.goBack();
     await problems.getByRole('link', { name: 'max.message.bytes' }).click();
     await expectTexts(rowsOf(page, 'Settings')).toEqual([containing('max.message.bytes', 'Edit')]);
     await page.goBack();
@@ -88,9 +85,14 @@ describe.skipIf(browser.kind === 'missing')(suiteTitle('the view of clients and 
     expect(await page.locator('main').textContent()).not.toContain(TESTKIT_CLIENT_ID);
     await look('events');
     await page.getByLabel('Kind').selectOption('problems');
+    await expectTexts(events).toEqual([containing('Record rejected')]);
+    await page.getByLabel('Kind').selectOption('member-timed-out');
     await page.getByLabel('Search events').fill('administrator REMOVED');
     await page.reload();
     await expectTexts(events).toEqual([removal]);
+    await events.getByRole('link', { name: HOSTILE_SHOWN }).first().press('Enter');
+    await expectTexts(page.locator('h1')).toEqual([HOSTILE_SHOWN]);
+    await page.goBack();
     await page.getByLabel('Search events').fill('nothing like this');
     await page.getByRole('button', { name: 'Clear the filters' }).click();
 
