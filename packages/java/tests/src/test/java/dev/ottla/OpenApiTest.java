@@ -97,8 +97,8 @@ class OpenApiTest {
     for (Call call : CALLS) {
       sent.computeIfAbsent(routeOf(call.request()), route -> new TreeSet<>()).addAll(call.request().fields());
     }
-    // Only Go reads the logical forms.
-    described.values().forEach(fields -> fields.remove("logical"));
+    // Only Go reads the logical forms, and only the console sends typed text.
+    described.values().forEach(fields -> fields.removeAll(Set.of("logical", "typedKey", "typedValue")));
     assertEquals(described.keySet(), sent.keySet());
     described.forEach((route, fields) -> assertEquals(fields, sent.get(route), route));
   }
