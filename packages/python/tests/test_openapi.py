@@ -125,7 +125,8 @@ def test_every_input_field_can_be_sent(description, operations, sent):
 def test_a_new_record_has_every_field(description):
     fields = description["components"]["schemas"]["NewRecord"]["properties"]
     # Bytes in `key` and `value` stand for the Base64 fields, and the typed fields are the console's.
-    assert {name.removesuffix("Base64") for name in fields} - {"typedKey", "typedValue"} == set(NewRecord.__annotations__)
+    names = {name.removesuffix("Base64") for name in fields}
+    assert names - {"typedKey", "typedValue"} == set(NewRecord.__annotations__)
 
 
 def test_an_acl_rule_has_every_field(description, operations):

@@ -18,7 +18,7 @@ _STEPS_SHOWN = 20
 
 
 def write_exact(value: object, subject: str, *, tagged: bool = True) -> str:
-    """With `tagged`, a value that JSON has no type for is marked, so that the broker converts it to its field's type."""
+    """With `tagged`, a value that JSON has no type for is marked, so that the broker can convert it."""
     path: list[object] = []
     try:
         return _text(value, tagged, path)
