@@ -15,15 +15,17 @@ const IS_V8_14 = process.versions.v8.startsWith('14.');
 /** V8 14 has a separate limit for buffers, which the headroom does not raise. This flag makes them count as heap growth. */
 const SHARED_LIMIT_FLAG = 'external-memory-accounted-in-global-limit';
 /**
- * V8 14 collects the young generation only after this much new buffer memory. A headroom of that size would be used up
- * first, so it is doubled. A smaller one is kept, because memory is then short.
+ * V8 14 collects the young generation only after this much new buffer memory, so the headroom must be larger. A small
+ * one is kept, because memory is then short.
  */
 const YOUNG_BUFFER_BYTES = 64 * 2 ** 20;
+/** No flag lowers that amount at run time. An untouched buffer counts towards it, but uses no physical memory. */
+const BALLAST_BYTES = 40 * 2 ** 20;
 
 /** Call this once, after the broker has started. */
 export function tuneGarbageCollection(usualHeadroomBytes: number): void {
   const needsMore = IS_V8_14 && usualHeadroomBytes >= YOUNG_BUFFER_BYTES;
-  const headroomBytes = needsMore ? 2 * YOUNG_BUFFER_BYTES : usualHeadroomBytes;
+  const headroomBytes = needsMore ? 1.5 * YOUNG_BUFFER_BYTES : usualHeadroomBytes;
   // These modules are loaded lazily to save milliseconds at startup. `getBuiltinModule` is used because code that was
   // loaded from V8's code cache cannot call `import()`.
   const v8 = process.getBuiltinModule('node:v8');
@@ -39,7 +41,7 @@ export function tuneGarbageCollection(usualHeadroomBytes: number): void {
       .reduce((sum, space) => sum + space.space_used_size, 0);
     // V8's flag takes a percentage of the old generation's size, so the headroom is converted to such a percentage. If
     // the old generation is larger than the headroom, the flag is set to 0, which restores V8's default behaviour.
-    const percent = 100 * Math.floor(headroomBytes / oldBytes);
+    const percent = oldBytes > headroomBytes ? 0 : 10 * Math.floor((10 * headroomBytes) / oldBytes);
     if (percent !== growingPercent)
       changeV8Flag({ flag: `--heap-growing-percent=${percent}`, byDefault: '--heap-growing-percent=0' });
     growingPercent = percent;
@@ -47,20 +49,16 @@ export function tuneGarbageCollection(usualHeadroomBytes: number): void {
     leastOldBytes = Math.min(leastOldBytes, oldBytes);
     if (percent > 0 && oldBytes > leastOldBytes * OBJECT_GROWTH_MAX) {
       leastOldBytes = oldBytes;
-      useUpHeadroom(headroomBytes);
-    }
+      // This triggers a normal concurrent collection, whereas `gc()` would block the process. A buffer of only the
+      // headroom's size might be freed by the next scavenge before it has done so.
+      allocateUntouched(2 * headroomBytes);
+    } else if (percent > 0 && needsMore) allocateUntouched(BALLAST_BYTES);
   }).observe({ type: 'gc' });
 }
 
-/**
- * Triggers a normal concurrent collection by allocating a large buffer, whereas `gc()` would block the process. The
- * buffer is never touched, so it uses no physical memory.
- */
-function useUpHeadroom(headroomBytes: number): void {
+function allocateUntouched(bytes: number): void {
   try {
-    // The buffer is twice the headroom, because one of exactly that size might be freed by the next scavenge
-    // before it has triggered a full collection.
-    Buffer.allocUnsafeSlow(2 * headroomBytes);
+    Buffer.allocUnsafeSlow(bytes);
   } catch {
     // The allocation fails only if the address space is exhausted. V8 has then already run a full collection.
   }

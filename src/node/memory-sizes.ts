@@ -25,8 +25,7 @@ export interface MemorySizes {
   /** The limit on large requests in flight if `queued.max.request.bytes` sets none, or null for no limit. */
   readonly largeRequestBytes: number | null;
   /**
-   * The extra growth that a small heap is allowed between full collections. Its full size is twice the amount of new
-   * buffer memory at which V8 collects the young generation.
+   * The extra growth that a small heap is allowed between full collections. The CLI adapts it to the version of V8.
    */
   readonly heapHeadroomBytes: number;
   readonly allowsRecoveryThreads: boolean;
