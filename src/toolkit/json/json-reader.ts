@@ -12,7 +12,11 @@ const CLOSING = 2;
 const COMMA = 0x2c;
 const COLON = 0x3a;
 const MINUS = 0x2d;
+const SPACE = 0x20;
 const END = -1;
+const IS_PLAIN = Uint8Array.from({ length: 256 }, (_, byte) =>
+  Number(byte >= SPACE && byte !== QUOTE && byte !== BACKSLASH),
+);
 const WORDS = ['true', 'false', 'null'];
 const UTF8 = new TextDecoder('utf-8', { ignoreBOM: true });
 
@@ -56,6 +60,12 @@ export class JsonReader<Bytes extends Uint8Array = Buffer> {
 
   /** Skips whitespace, and returns the next byte without consuming it. */
   peek(): number {
+    // These short forms can be inlined, and most documents need no other.
+    const byte = this.#position < this.#bytes.length ? this.#bytes[this.#position]! : END;
+    return byte > SPACE ? byte : this.#peekPastWhitespace();
+  }
+
+  #peekPastWhitespace(): number {
     const bytes = this.#bytes;
     let position = this.#position;
     while (position < bytes.length && isWhitespace(bytes[position]!)) position++;
@@ -144,7 +154,7 @@ export class JsonReader<Bytes extends Uint8Array = Buffer> {
     while (!this.#isStepOver()) {
       const end = Math.min(this.#stepEnd, bytes.length);
       let position = this.#position;
-      while (position < end && isPlain(bytes[position]!)) position++;
+      while (position < end && IS_PLAIN[bytes[position]!] === 1) position++;
       this.#position = position;
       if (position === this.#stepEnd) continue;
       if (bytes[position] === QUOTE) {
@@ -228,8 +238,4 @@ export function partsOf(source: string): string[] {
 
 function isDigit(byte: number): boolean {
   return byte >= 0x30 && byte <= 0x39;
-}
-
-function isPlain(byte: number): boolean {
-  return byte >= 0x20 && byte !== QUOTE && byte !== BACKSLASH;
 }

@@ -14,9 +14,17 @@ export function* writeJson(value: unknown, output: JsonOutput): Steps<void> {
   else if (typeof value === 'string') yield* writeString(value, output);
   else if (Buffer.isBuffer(value)) yield* writeBase64(value, output);
   else if (Array.isArray(value)) {
-    for (const [index, item] of value.entries()) {
-      output.text += index === 0 ? '[' : ',';
-      yield* writeJson(item, output);
+    for (let start = 0; start < value.length; start += SMALL.items) {
+      const items = value.slice(start, start + SMALL.items);
+      output.text += start === 0 ? '[' : ',';
+      // One call for several items is faster.
+      if (items.every(isSmall)) output.text += JSON.stringify(items).slice(1, -1);
+      else
+        for (const [index, item] of items.entries()) {
+          if (index > 0) output.text += ',';
+          yield* writeJson(item, output);
+        }
+      if (output.text.length >= BYTES_PER_STEP) yield;
     }
     output.text += ']';
   } else {

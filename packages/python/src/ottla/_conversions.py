@@ -121,6 +121,13 @@ def _converter(kind: Any) -> Callable[[Any], Any] | None:
         arguments = {name: value.get(key) for name, key in keys}
         for name in nested:
             arguments[name] = decode(types[name], arguments[name])
-        return kind(**arguments)
+        return with_fields(kind, arguments)
 
     return build
+
+
+def with_fields[Kind](kind: type[Kind], fields: dict[str, Any]) -> Kind:
+    """Builds a frozen dataclass from all its fields. Its own __init__ takes several times as long."""
+    instance = object.__new__(kind)
+    object.__setattr__(instance, "__dict__", fields)
+    return instance

@@ -1,13 +1,16 @@
 """Keeps blocking calls off an asyncio event loop."""
 
-import asyncio
 import contextlib
 import inspect
 import socket
+import sys
 import threading
 from collections.abc import Callable
-from concurrent.futures import Future
 from contextvars import ContextVar, copy_context
+
+# These take a quarter of the time to import this package, and only coroutines need them.
+lazy import asyncio
+lazy from concurrent.futures import Future
 
 from ._errors import OttlaError
 
@@ -19,7 +22,7 @@ _cancellation: ContextVar[Future[None] | None] = ContextVar("ottla_cancellation"
 def refuse_to_block(call: str, instead: str) -> None:
     """An application on the same loop could not run during the wait, which would end in a misleading timeout."""
     try:
-        task = asyncio.current_task()
+        task = asyncio.current_task() if "asyncio" in sys.modules else None
     except RuntimeError:
         return
     if task is not None:

@@ -8,13 +8,15 @@ from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Any, Literal, TypedDict, TypeGuard
 
-from ._conversions import Time, decode, epoch_ms, to_json
+from ._conversions import Time, decode, epoch_ms, to_json, with_fields
 from ._errors import OttlaError, invalid_argument
 from ._exact_json import read_exact, write_exact
 from .models import RecordSchema
 
 _EXAMPLE = '{"key": "a", "value": {"total": 12}}'
 _SHOWN_LENGTH_MAX = 60
+# The fields that every record has in a response. Any other belongs to a schema.
+_PLAIN_FIELD_COUNT = 8
 # Matches every float that may have been rounded, which a schema's integer field refuses.
 # A pattern that begins with rare characters is several times faster.
 _LARGE_FLOAT = re.compile(r"[.+](?:(?<=\d{16}\.)|(?<=e\+)1)")
@@ -92,23 +94,30 @@ class Record:
 
 
 def decode_record(fields: Mapping[str, Any]) -> Record:
-    return Record(
-        topic=fields["topic"],
-        partition=fields["partition"],
-        offset=fields["offset"],
-        timestamp=fields["timestamp"],
-        key=_bytes(fields["keyBase64"]),
-        value=_bytes(fields["valueBase64"]),
-        raw_headers=tuple((header["name"], _bytes(header["valueBase64"])) for header in fields["headers"]),
-        transaction=fields["transaction"],
-        _read_partition=fields["partition"],
-        decoded_key=read_exact(fields.get("decodedKeyJson")),
-        decoded_value=read_exact(fields.get("decodedValueJson")),
-        key_schema=decode(RecordSchema, fields.get("keySchema")),
-        value_schema=decode(RecordSchema, fields.get("valueSchema")),
-        key_error=fields.get("keyError"),
-        value_error=fields.get("valueError"),
-    )
+    headers = fields["headers"]
+    found = {
+        "topic": fields["topic"],
+        "partition": fields["partition"],
+        "offset": fields["offset"],
+        "timestamp": fields["timestamp"],
+        "key": _bytes(fields["keyBase64"]),
+        "value": _bytes(fields["valueBase64"]),
+        "raw_headers": tuple((each["name"], _bytes(each["valueBase64"])) for each in headers) if headers else (),
+        "transaction": fields["transaction"],
+        "_read_partition": fields["partition"],
+        "decoded_key": None,
+        "decoded_value": None,
+        "key_schema": None,
+        "value_schema": None,
+        "key_error": None,
+        "value_error": None,
+    }
+    if len(fields) > _PLAIN_FIELD_COUNT:
+        for name in ("key", "value"):
+            found[f"decoded_{name}"] = read_exact(fields.get(f"decoded{name.capitalize()}Json"))
+            found[f"{name}_schema"] = decode(RecordSchema, fields.get(f"{name}Schema"))
+            found[f"{name}_error"] = fields.get(f"{name}Error")
+    return with_fields(Record, found)
 
 
 def encode_records(

@@ -3,7 +3,7 @@
 import { pause } from '../../../base/abortable-waits.ts';
 import { errorMessage } from '../../../base/error-text.ts';
 import { counted, quoted } from '../../../base/phrases.ts';
-import { runTimeSliced, type Steps } from '../../../base/steps.ts';
+import { CHEAP_ITEMS_PER_STEP, runTimeSliced, type Steps } from '../../../base/steps.ts';
 import { timeSlices } from '../../../base/time-slices.ts';
 import { invalid, TestkitError } from '../../public/errors.ts';
 import type { FilterFailures } from '../../public/filters.ts';
@@ -219,16 +219,16 @@ async function decodedRecords(
     let excess: DecodedFields | null = null;
     for (const record of collection.records()) {
       let decoded = yield* decoder.testedSteps(record);
+      const length = decodedLength(decoded);
       try {
-        if (excess === null) collection.addDecodedText(record.topic, decodedLength(decoded));
+        if (excess === null) collection.addDecodedText(record.topic, length);
       } catch (error) {
         if (query.decode === true) throw error;
         excess = { valueError: errorMessage(error) };
       }
       if (excess !== null) decoded = (decoded.valueSchema ?? decoded.valueError) === undefined ? {} : excess;
       session.onResultBytes?.(collection.memoryBytes);
-      records.push(Object.assign(record, decoded));
-      yield;
+      if (records.push(Object.assign(record, decoded)) % CHEAP_ITEMS_PER_STEP === 0 || length > 0) yield;
     }
     return records;
   }

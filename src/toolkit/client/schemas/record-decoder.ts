@@ -106,7 +106,9 @@ export class RecordDecoder {
 
   /** Like `steps`, for a test, which must not pass on plain JSON where consumers expect Avro or Protobuf. */
   *testedSteps(record: RecordContent): Steps<DecodedFields> {
-    return yield* this.#withMissingIds(record, yield* this.steps(record), true);
+    const decoded = yield* this.steps(record);
+    const needsNoIds = this.#fieldsNeedingIds.get(record.topic)?.length === 0;
+    return needsNoIds ? decoded : yield* this.#withMissingIds(record, decoded, true);
   }
 
   *#withMissingIds(record: RecordContent, decoded: DecodedFields, isTested: boolean): Steps<DecodedFields> {
