@@ -45,6 +45,7 @@ import { notify } from './cli/start-flags.ts';
 import { startGentleChaos } from './cli/startup-chaos.ts';
 import { onStopSignals } from './cli/stop-signals.ts';
 import { warnOfUnservedSchemas } from './cli/unserved-schemas.ts';
+import { tuneForShortLivedRecords } from './cli/v8-flags.ts';
 import { type ImageMeetingOptions, meetBrokers } from './cli/zookeeper/meet-brokers.ts';
 import { ConfigError } from './config/config-key.ts';
 import { formatListener, type Listener } from './config/listeners.ts';
@@ -70,6 +71,7 @@ const STARTING_GRACE_MS = 2000;
  * Optional initialization is delayed by this much, so that clients that were waiting for the broker are served first.
  */
 const DEFERRED_INIT_DELAY_MS = 50;
+const READERS = /^(consume|copy|kafka-.*console-consumer(\.sh|\.bat)?)$/;
 
 async function start(command: StartCommand, image: ImageHooks): Promise<void> {
   const hooks: PlanHooks = { adapt: (merged) => image.adaptStart({ ...command, ...merged }) };
@@ -279,6 +281,7 @@ export async function runCommandLine(
 }
 
 async function runArguments(args: readonly string[], image: ImageHooks): Promise<void> {
+  if (READERS.test(args[0] ?? '')) tuneForShortLivedRecords();
   if (!namesKafkaTool(args[0] ?? '')) return runOwnCommand(args, image);
   process.exitCode = await runTool(args, process, async (ownArgs) => {
     await runOwnCommand(ownArgs, { logsStartedLines: true, ...image });

@@ -12,6 +12,15 @@ export function changeV8Flag({ flag, byDefault }: { readonly flag: string; reado
   setFlags([flag]);
 }
 
+/**
+ * A command keeps the records of a fetch until it has written them. V8 would take them for long-lived, and allocate all
+ * later ones in the old generation, where they cost a quarter of the CPU time.
+ */
+export function tuneForShortLivedRecords(): void {
+  if (!process.versions.v8?.startsWith('14.') || 'Bun' in globalThis || 'Deno' in globalThis) return;
+  changeV8Flag({ flag: '--no-allocation-site-pretenuring', byDefault: '--allocation-site-pretenuring' });
+}
+
 /** scripts/load.cjs reads and writes code caches through this function. */
 export function withDefaultV8Flags<Result>(action: () => Result): Result {
   setFlags(changes.keys());

@@ -6,7 +6,7 @@ import { expect, onTestFinished, test } from 'vitest';
 import { createTopic, waitForEnd } from '../../bench/harness/log-data.ts';
 import { buildBatch } from '../../src/wire/records/records.ts';
 import { RawConnection } from '../support/clients/raw-client.ts';
-import { startOttla } from '../support/clusters/brokers.ts';
+import { ottlaMainPath, startOttla } from '../support/clusters/brokers.ts';
 import { repositoryPath, runOrThrow } from '../support/processes.ts';
 
 const moduleUrl = pathToFileURL(join(repositoryPath, 'dist/src/cli/garbage-collection.js'));
@@ -84,4 +84,20 @@ test('code caches are read and written under the default flags', { timeout: 60_0
   expect(await runOrThrow(process.execPath, ['--expose-gc', '--input-type=module', '--eval', program])).toBe(
     'true false\n',
   );
+});
+
+test('a reader turns off pretenuring, and another command sets no flag', { timeout: 60_000 }, async () => {
+  const printed = (command: string) =>
+    runOrThrow('sh', [
+      '-c',
+      '"$0" --import "$1" "$2" "$3" --help 2>&1',
+      process.execPath,
+      PRINTS_FLAGS,
+      ottlaMainPath(),
+      command,
+    ]);
+  const output = await printed('consume');
+  expect(output).toContain('V8 flag --no-allocation-site-pretenuring');
+  expect(output).not.toMatch(/illegal|unrecognized/i);
+  expect(await printed('topics')).not.toContain('V8 flag');
 });

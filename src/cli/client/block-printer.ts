@@ -50,7 +50,8 @@ export class BlockPrinter<Item extends RecordData> {
     const bytesMax = BLOCK_BYTES_MAX[isMember ? 'member' : 'other'];
     let block = new Block(bytesMax);
     try {
-      for (const record of records) {
+      for (let index = 0; index < records.length; index++) {
+        const record = records[index]!;
         const formatted = this.#format(record);
         const parts = formatted instanceof Promise ? await formatted : formatted;
         const size = sizeOf(parts);
@@ -101,7 +102,8 @@ class Block {
 
   add(record: RecordData, parts: readonly Part[]): void {
     this.records.push(record);
-    for (const part of parts) {
+    for (let index = 0; index < parts.length; index++) {
+      const part = parts[index]!;
       if (typeof part === 'string') this.size += this.#buffer.write(part, this.size);
       else if (part.length === 1) this.#buffer[this.size++] = part[0]!;
       else {

@@ -32,14 +32,21 @@ export function recordFormatter(flags: OutputFlags, output: Output): (record: Sh
     const part = isTerminal && typeof token === 'string' ? token : Buffer.from(token);
     return () => (isTerminal ? terminalPart(part) : part);
   });
-  return (record) => writers.map((write) => write(record));
+  // The printer has copied the parts before it asks for the next record's.
+  const parts = new Array<Part>(writers.length);
+  return (record) => {
+    for (let index = 0; index < writers.length; index++) parts[index] = writers[index]!(record);
+    return parts;
+  };
 }
 
 type Writer = (record: ShownRecord) => Part;
 
 function tokenWriter(token: Token, nullText: string, output: Output): Writer {
   const { field } = token;
+  const isContent = (field === 'key' || field === 'value') && token.format === undefined && !output.isTerminal;
   return (record) => {
+    if (isContent && isAsStored(record, field)) return (field === 'key' ? record.key : record.value) ?? nullText;
     const parts = partsOf(record, token);
     const reason = field === 'key' ? record.keyError : field === 'value' ? record.valueError : undefined;
     const isUndecoded = reason !== undefined && token.format === undefined;
@@ -52,6 +59,12 @@ function tokenWriter(token: Token, nullText: string, output: Output): Writer {
     if (parts.length === 1) return parts[0] ?? nullText;
     return Buffer.concat(parts.map((part) => Buffer.from(part ?? nullText)));
   };
+}
+
+function isAsStored(record: ShownRecord, field: 'key' | 'value'): boolean {
+  const decoded =
+    field === 'key' ? (record.decodedKeyJson ?? record.keyError) : (record.decodedValueJson ?? record.valueError);
+  return decoded === undefined;
 }
 
 function terminalPart(part: Part): string {

@@ -35,7 +35,7 @@ export const SMALL_RECORD_SIZE_MAX = WINDOW_SIZE / 2;
 /** The work between two yields is counted in bytes, plus this much for each record. */
 const RECORD_WORK = 128;
 const STEP_WORK = 1024 * 1024;
-const OBJECT_SIZE = 128;
+export const OBJECT_SIZE = 128;
 
 /** The work since the last yield. Streams that run one after another share it, so that many small batches yield too. */
 export interface Pace {
@@ -168,7 +168,8 @@ export class RecordStream {
   }
 }
 
-export type LoadedRecords = Generator<Record | Pause, void, void>;
+export type LoadedRecords<Item = Record> = Generator<Item | Pause, void, void>;
+type RecordRange = { readonly startOffset: number; readonly endOffset?: number };
 
 /** Estimates the memory that a loaded record takes, including its objects. */
 export function loadedSize({ key, value, headers }: Record): number {
@@ -181,18 +182,24 @@ export function loadedSize({ key, value, headers }: Record): number {
  * Yields the records of a batch from `startOffset` on, and undefined wherever the caller should check its time budget.
  * The records stay valid. Throws RecordError, also for a record that is too large to load.
  */
-export function* recordsOf(
+export function recordsOf(batch: Buffer, range: RecordRange, records = new RecordStream(batch)): LoadedRecords {
+  return convertedRecords(batch, range, records, (cursor) => recordAt(batch, cursor));
+}
+
+/** Like `recordsOf`, for a caller that builds its own object from each record. */
+export function* convertedRecords<Item>(
   batch: Buffer,
-  { startOffset, endOffset = Number.POSITIVE_INFINITY }: { readonly startOffset: number; readonly endOffset?: number },
-  records = new RecordStream(batch),
-): LoadedRecords {
+  { startOffset, endOffset = Number.POSITIVE_INFINITY }: RecordRange,
+  records: RecordStream,
+  convert: (cursor: RecordCursor) => Item,
+): LoadedRecords<Item> {
   const baseOffset = header.baseOffset(batch, 0);
   try {
     for (let i = 0; i < records.count; i++) {
       const record = records.next() ?? (yield* records.nextInSteps());
       const offset = baseOffset + record.offsetDelta;
       if (offset < startOffset || offset >= endOffset) continue;
-      yield recordAt(batch, record instanceof LargeRecord ? yield* record.load() : records.detached(record));
+      yield convert(record instanceof LargeRecord ? yield* record.load() : records.detached(record));
     }
     yield* records.ensureNoneRemaining();
   } finally {

@@ -3,11 +3,17 @@
 import type { Waits } from '../../../base/abortable-waits.ts';
 import type { Steps } from '../../../base/steps.ts';
 import { runTimeSliced, type SliceBudget } from '../../../base/steps.ts';
+import type { TopicPartition } from '../../../base/topic-partition.ts';
 import { controlRecordType } from '../../../wire/records/control-batch.ts';
 import { inLargeBatchQueue } from '../../../wire/records/large-batch-queue.ts';
 import * as header from '../../../wire/records/record-batch.ts';
-import { type LoadedRecords, loadedSize, RecordStream, recordsOf } from '../../../wire/records/record-stream.ts';
-import { batches, ensureValidBatch, readRecords } from '../../../wire/records/records.ts';
+import {
+  convertedRecords,
+  type LoadedRecords,
+  OBJECT_SIZE,
+  RecordStream,
+} from '../../../wire/records/record-stream.ts';
+import { batches, ensureValidBatch, readRecords, timestampsOf } from '../../../wire/records/records.ts';
 import type { RecordData } from '../../public/records.ts';
 import { NO_HEADERS } from './encoded-record.ts';
 import type { FetchedPartition } from './partition-requests.ts';
@@ -53,8 +59,6 @@ export interface BatchRecord extends RecordData {
 type RecordDraft = { -readonly [Field in keyof BatchRecord]: BatchRecord[Field] };
 
 export interface BatchSource {
-  readonly topic: string;
-  readonly partition: number;
   readonly transaction: RecordData['transaction'];
   readonly describesBatches?: boolean | undefined;
 }
@@ -71,14 +75,24 @@ export class BatchDecoder {
   nextOffset: number;
   readonly #batch: Buffer;
   readonly #stream: RecordStream;
-  readonly #records: LoadedRecords;
+  readonly #records: LoadedRecords<RecordDraft>;
 
   /** Throws RecordError. */
-  constructor(batch: Buffer, range: OffsetRange) {
+  constructor(batch: Buffer, range: OffsetRange, { topic, partition }: TopicPartition) {
     ensureValidBatch(batch, 0);
     this.#batch = batch;
     this.#stream = new RecordStream(batch);
-    this.#records = recordsOf(batch, range, this.#stream);
+    const [baseOffset, timestampOf] = [header.baseOffset(batch, 0), timestampsOf(batch)];
+    this.#records = convertedRecords(batch, range, this.#stream, (cursor) => {
+      const { key, value } = cursor;
+      const offset = baseOffset + cursor.offsetDelta;
+      const timestamp = timestampOf(cursor.timestampDelta);
+      const rawHeaders =
+        cursor.headerCount === 0 ? NO_HEADERS : cursor.headers().map((item) => [item.key, item.value] as const);
+      const record: RecordDraft = { topic, partition, offset, timestamp: Number(timestamp), key, value, rawHeaders };
+      if (typeof timestamp === 'bigint') record.exactTimestamp = timestamp;
+      return record;
+    });
     this.nextOffset = range.startOffset;
   }
 
@@ -105,7 +119,8 @@ export class BatchDecoder {
    * they take. Throws RecordError.
    */
   *decode(source: BatchSource, records: RecordData[], bytesMax: number, lengthMax = Infinity): Steps<number> {
-    const { topic, partition, transaction, describesBatches } = source;
+    const { transaction, describesBatches } = source;
+    const batchEnd = header.nextOffset(this.#batch, 0);
     const timestampType = header.timestampType(header.attributes(this.#batch, 0));
     const leaderEpoch = header.partitionLeaderEpoch(this.#batch, 0);
     let bytes = 0;
@@ -113,26 +128,23 @@ export class BatchDecoder {
     while ((bytes < bytesMax && records.length < lengthMax) || (this.isDone && !this.isLarge)) {
       const step = this.#records.next();
       if (step.done === true) {
-        this.nextOffset = Math.max(this.nextOffset, header.nextOffset(this.#batch, 0));
+        this.nextOffset = Math.max(this.nextOffset, batchEnd);
         break;
       }
       if (step.value === undefined) {
         yield;
         continue;
       }
-      const { offset, timestamp, key, value, headers } = step.value;
-      const rawHeaders = headers.length === 0 ? NO_HEADERS : headers.map((item) => [item.key, item.value] as const);
-      const record: RecordDraft = { topic, partition, offset, timestamp: Number(timestamp), key, value, rawHeaders };
-      if (typeof timestamp === 'bigint') record.exactTimestamp = timestamp;
+      const record = step.value;
       if (transaction !== undefined) record.transaction = transaction;
       if (describesBatches === true) {
         record.timestampType = timestampType;
         record.leaderEpoch = leaderEpoch;
       }
       records.push(record);
-      bytes += loadedSize(step.value);
+      bytes += OBJECT_SIZE * (1 + record.rawHeaders.length) + recordSize(record);
       // The offset deltas of an uncompressed batch need not increase.
-      this.nextOffset = Math.max(this.nextOffset, Math.min(offset + 1, header.nextOffset(this.#batch, 0)));
+      this.nextOffset = Math.max(this.nextOffset, Math.min(record.offset + 1, batchEnd));
     }
     return bytes;
   }
@@ -141,7 +153,7 @@ export class BatchDecoder {
 /** The size of a record's key, value and headers. */
 export function recordSize({ key, value, rawHeaders }: RecordData): number {
   let bytes = (key?.length ?? 0) + (value?.length ?? 0);
-  for (const [name, item] of rawHeaders) bytes += name.length + (item?.length ?? 0);
+  if (rawHeaders.length > 0) for (const [name, item] of rawHeaders) bytes += name.length + (item?.length ?? 0);
   return bytes;
 }
 

@@ -140,8 +140,12 @@ async function decodeTails(
     for (const batch of batchesOf(fetched)) {
       if (bytesLeft <= 0) return records;
       if (header.isControl(header.attributes(batch, 0))) continue;
-      const decoder = new BatchDecoder(batch, { startOffset: offsets.get(partition)!, endOffset });
-      const steps = decoder.decode({ topic: topic.name!, partition, transaction: undefined }, records, bytesLeft);
+      const decoder = new BatchDecoder(
+        batch,
+        { startOffset: offsets.get(partition)!, endOffset },
+        { topic: topic.name!, partition },
+      );
+      const steps = decoder.decode({ transaction: undefined }, records, bytesLeft);
       bytesLeft -= await (decoder.isLarge ? readLargeBatch(session, steps, budget) : runTimeSliced(steps, budget));
     }
   }

@@ -345,8 +345,7 @@ export class Reader {
       if (isSkipped || header.isControl(header.attributes(batch, 0))) {
         cursor.offset = Math.max(cursor.offset, header.nextOffset(batch, 0));
       } else {
-        const { topic, describesBatches } = this.#options;
-        const source = { topic, partition, transaction, describesBatches };
+        const source = { transaction, describesBatches: this.#options.describesBatches };
         const decoder = this.#decoderOf(cursor, batch, endOffset);
         const steps = this.#decode(
           cursor,
@@ -372,7 +371,12 @@ export class Reader {
   #decoderOf(cursor: Cursor, batch: Buffer, endOffset: number): BatchDecoder {
     const { unfinished, offset: startOffset } = cursor;
     cursor.unfinished = null;
-    return unfinished?.continues(batch, startOffset) ? unfinished : new BatchDecoder(batch, { startOffset, endOffset });
+    if (unfinished?.continues(batch, startOffset)) return unfinished;
+    return new BatchDecoder(
+      batch,
+      { startOffset, endOffset },
+      { topic: this.#options.topic, partition: cursor.partition },
+    );
   }
 
   /** Decodes a batch or its next part into `records`, advances the cursor, and returns the decoded size. */
