@@ -50,7 +50,15 @@ export function AclDialog({ existing, onClose }: { existing: readonly Acl[]; onC
     }
     const operations = offered.filter((operation) => checked.includes(operation));
     const known = new Set(existing.map(aclText));
-    const acls = await call('addAcls', { acls: [ruleOf(form, operations)] });
+    const rule = ruleOf(form, operations);
+    // The broker's refusal would name the CLI's flag.
+    if (
+      [rule.topic, rule.group, rule.transactionalId].some(
+        (name) => name?.includes('*') && (name !== '*' || rule.patternType === 'PREFIXED'),
+      )
+    )
+      throw new Error('A * is a wildcard only as a whole exact name. Remove it, and match by Prefix.');
+    const acls = await call('addAcls', { acls: [rule] });
     const knownCount = acls.filter((acl) => known.has(aclText(acl))).length;
     return toast(
       `Added ${plural(acls.length - knownCount, 'ACL')}.${knownCount > 0 ? ` ${knownCount} existed already.` : ''}`,

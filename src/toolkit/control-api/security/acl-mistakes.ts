@@ -27,7 +27,7 @@ export function certainMistake(acls: readonly Acl[]): string | null {
     if (padded !== undefined) return `The spaces around ${quoted(padded)} are part of the name.`;
     if (name === WILDCARD && patternType === 'LITERAL') continue;
     if (name.includes(WILDCARD)) {
-      return `The * in ${quoted(name)} is not a wildcard. Use a * alone, or leave it out and make the ACL a prefixed one.`;
+      return `The * in ${quoted(name)} is not a wildcard. Use a literal * alone, or a prefix with --prefixed or patternType.`;
     }
     if (resourceType !== 'TOPIC') continue;
     if (/[^\w.-]/.test(name)) {

@@ -78,6 +78,10 @@ describe.skipIf(browser.kind === 'missing')(suiteTitle("the console's confirmati
     const page = await openConsole(kafka, '#/security?principal=User:bob', { httpCredentials });
     await buttonOf(page, 'Add ACLs').click();
     const dialog = page.getByRole('dialog');
+    await dialog.getByLabel('Principal').fill('bob');
+    await dialog.getByLabel('Topic').fill('orders*');
+    await buttonOf(dialog, 'Add').click();
+    await dialog.getByText('match by Prefix').waitFor();
     await dialog.getByLabel('Topic').fill('orders');
     for (const principal of ['bob, bobby', 'Usr:bob', 'svc:app']) {
       await dialog.getByLabel('Principal').fill(principal);
