@@ -53,7 +53,7 @@ export function AclDialog({ existing, onClose }: { existing: readonly Acl[]; onC
     const rule = ruleOf(form, operations);
     // The broker's refusal would name the CLI's flag.
     if (
-      [rule.topic, rule.group, rule.transactionalId].some(
+      [rule.topic, rule.group, rule.transactionalId, rule.resourceName].some(
         (name) => name?.includes('*') && (name !== '*' || rule.patternType === 'PREFIXED'),
       )
     )
