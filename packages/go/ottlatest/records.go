@@ -4,6 +4,8 @@ import (
 	"bytes"
 	"context"
 	"encoding/json"
+	"encoding/json/jsontext"
+	jsonv2 "encoding/json/v2"
 	"fmt"
 	"reflect"
 	"slices"
@@ -40,7 +42,7 @@ type Header struct {
 }
 
 // MarshalJSON writes the form that the HTTP API and seed files use.
-func (r NewRecord) MarshalJSON() ([]byte, error) { return newRecordJSON{NewRecord: r}.MarshalJSON() }
+func (r NewRecord) MarshalJSON() ([]byte, error) { return exactJSON(newRecordJSON{NewRecord: r}) }
 
 // newRecordJSON knows which fields the call names a schema for.
 type newRecordJSON struct {
@@ -48,7 +50,8 @@ type newRecordJSON struct {
 	hasKeySchema, hasValueSchema bool
 }
 
-func (r newRecordJSON) MarshalJSON() ([]byte, error) {
+// MarshalJSONTo saves the copy and the second validation that the result of a MarshalJSON gets.
+func (r newRecordJSON) MarshalJSONTo(out *jsontext.Encoder) error {
 	fields := map[string]any{}
 	set := func(name string, content any, read readContent, hasSchema bool) (err error) {
 		if read.schema != nil && read.schema.Message != "" {
@@ -68,10 +71,10 @@ func (r newRecordJSON) MarshalJSON() ([]byte, error) {
 		return nil
 	}
 	if err := set("key", r.Key, r.readKey, r.hasKeySchema); err != nil {
-		return nil, err
+		return err
 	}
 	if err := set("value", r.Value, r.readValue, r.hasValueSchema); err != nil {
-		return nil, err
+		return err
 	}
 	if len(r.Headers) > 0 {
 		fields["headers"] = r.Headers
@@ -85,7 +88,7 @@ func (r newRecordJSON) MarshalJSON() ([]byte, error) {
 	if timestamp := epochMs(r.Timestamp); timestamp != nil {
 		fields["timestamp"] = timestamp
 	}
-	return exactJSON(fields)
+	return jsonv2.MarshalEncode(out, fields)
 }
 
 // setContent gives structured data a form with and without a schema, because only the broker knows the topic's.
