@@ -6,12 +6,10 @@
  * Large or compressed batches would therefore trigger many full collections per second. To prevent that, a small heap
  * gets extra headroom, which only buffers may use.
  */
-import { changeV8Flag } from './v8-flags.ts';
+import { changeV8Flag, IS_V8_14 } from './v8-flags.ts';
 
 /** A full collection is triggered once the old generation has grown by this factor, even if headroom is left. */
 const OBJECT_GROWTH_MAX = 1.5;
-/** This is the V8 of Node.js 26. Other releases get no special treatment, because an unknown flag prints an error. */
-const IS_V8_14 = process.versions.v8.startsWith('14.');
 /** V8 14 has a separate limit for buffers, which the headroom does not raise. This flag makes them count as heap growth. */
 const SHARED_LIMIT_FLAG = 'external-memory-accounted-in-global-limit';
 /**
@@ -21,6 +19,8 @@ const SHARED_LIMIT_FLAG = 'external-memory-accounted-in-global-limit';
 const YOUNG_BUFFER_BYTES = 64 * 2 ** 20;
 /** No flag lowers that amount at run time. An untouched buffer counts towards it, but uses no physical memory. */
 const BALLAST_BYTES = 40 * 2 ** 20;
+/** Near a small heap limit, that buffer would itself cause the next collection, without end. */
+const BALLAST_HEAP_LIMIT_MIN = 512 * 2 ** 20;
 
 /** Call this once, after the broker has started. */
 export function tuneGarbageCollection(usualHeadroomBytes: number): void {
@@ -31,6 +31,7 @@ export function tuneGarbageCollection(usualHeadroomBytes: number): void {
   const v8 = process.getBuiltinModule('node:v8');
   const { PerformanceObserver } = process.getBuiltinModule('node:perf_hooks');
   if (IS_V8_14) changeV8Flag({ flag: `--${SHARED_LIMIT_FLAG}`, byDefault: `--no-${SHARED_LIMIT_FLAG}` });
+  const usesBallast = needsMore && v8.getHeapStatistics().heap_size_limit >= BALLAST_HEAP_LIMIT_MIN;
 
   let growingPercent = 0;
   let leastOldBytes = Number.POSITIVE_INFINITY;
@@ -52,7 +53,7 @@ export function tuneGarbageCollection(usualHeadroomBytes: number): void {
       // This triggers a normal concurrent collection, whereas `gc()` would block the process. A buffer of only the
       // headroom's size might be freed by the next scavenge before it has done so.
       allocateUntouched(2 * headroomBytes);
-    } else if (percent > 0 && needsMore) allocateUntouched(BALLAST_BYTES);
+    } else if (percent > 0 && usesBallast) allocateUntouched(BALLAST_BYTES);
   }).observe({ type: 'gc' });
 }
 

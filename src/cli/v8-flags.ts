@@ -1,5 +1,9 @@
 /** Changes V8's flags in a way that can be undone briefly. V8 rejects a code cache that was created with other flags. */
 
+/** This is the V8 of Node.js 26. Other runtimes get no special treatment, because an unknown flag prints an error. */
+export const IS_V8_14: boolean =
+  process.versions.v8?.startsWith('14.') && !('Bun' in globalThis || 'Deno' in globalThis);
+
 /** Maps the flag that restores a default to the flag that is in force. */
 const changes = new Map<string, string>();
 
@@ -17,7 +21,7 @@ export function changeV8Flag({ flag, byDefault }: { readonly flag: string; reado
  * later ones in the old generation, where they cost a quarter of the CPU time.
  */
 export function tuneForShortLivedRecords(): void {
-  if (!process.versions.v8?.startsWith('14.') || 'Bun' in globalThis || 'Deno' in globalThis) return;
+  if (!IS_V8_14) return;
   changeV8Flag({ flag: '--no-allocation-site-pretenuring', byDefault: '--allocation-site-pretenuring' });
 }
 

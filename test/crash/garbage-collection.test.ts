@@ -68,6 +68,21 @@ test('old-generation garbage is collected before it fills the headroom meant for
   expect(fullCollections(printed)).toBeGreaterThan(0);
 });
 
+test('with a small heap limit, one collection does not lead to the next', { timeout: 60_000 }, async () => {
+  const program = `
+    import { setTimeout } from 'node:timers/promises';
+    import { tuneGarbageCollection } from '${moduleUrl}';
+    const kept = Array.from({ length: 150_000 }, (_, index) => ({ index }));
+    tuneGarbageCollection(64 * 2 ** 20);
+    for (let turn = 0; turn < 200; turn++) {
+      if (turn < 2) gc();
+      await setTimeout(1, kept);
+    }`;
+  const flags = ['--trace-gc', '--expose-gc', '--max-old-space-size=48'];
+  const printed = await runOrThrow(process.execPath, [...flags, '--input-type=module', '--eval', program]);
+  expect(fullCollections(printed)).toBeLessThan(3);
+});
+
 test('code caches are read and written under the default flags', { timeout: 60_000 }, async () => {
   const program = `
     import { setImmediate } from 'node:timers/promises';
