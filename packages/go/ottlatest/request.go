@@ -194,19 +194,13 @@ func contextError(ctx context.Context, subject string) *Error {
 	return newError(code, ctx.Err(), "%s was interrupted: %v.", subject, ctx.Err())
 }
 
-// encodeJSON reports the error of a MarshalJSON method without the wrappers that name this package's internals.
+// encodeJSON is exactJSON with an error that has a code.
 func encodeJSON(code Code, value any) ([]byte, error) {
 	encoded, err := exactJSON(value)
-	if err == nil {
-		return encoded, nil
+	if err != nil {
+		return nil, newError(code, err, "%v", err)
 	}
-	for {
-		wrapper, ok := err.(*json.MarshalerError)
-		if !ok {
-			return nil, newError(code, err, "%v", err)
-		}
-		err = wrapper.Unwrap()
-	}
+	return encoded, nil
 }
 
 // timeoutOr returns the timeout of a call, or else that of the WaitTimeout option.

@@ -25,10 +25,17 @@ func exactJSON(content any) ([]byte, error) {
 	if err != nil {
 		// That error lacks the field and the remedy.
 		if _, explained := jsonOf(content); explained != nil {
-			return nil, explained
+			err = explained
 		}
 	}
-	return text, err
+	// The wrappers of a MarshalJSON method's error name this package's internals.
+	for {
+		wrapper, ok := err.(*json.MarshalerError)
+		if !ok {
+			return text, err
+		}
+		err = wrapper.Unwrap()
+	}
 }
 
 // jsonOf returns the JSON that a schema encodes.

@@ -119,3 +119,10 @@ func TestATimeIsAWholeKeyOrValue(t *testing.T) {
 	failsWith(t, record.JSON(&read), CodeInvalidArgument, "1970-01-01T00:00:00.005", "change that field's type")
 	failsWith(t, errorOf(kafka.Broker().Produce(ctx, "plain", NewRecord{Value: math.NaN()})), CodeInvalidArgument, "NaN", "Only a schema")
 }
+
+func TestARecordThatJSONCannotHoldNamesNoInternalType(t *testing.T) {
+	_, err := NewRecord{Value: make(chan int)}.MarshalJSON()
+	if err == nil || !strings.HasPrefix(err.Error(), "cannot write the value of a record as JSON") {
+		t.Fatalf("got %v", err)
+	}
+}
