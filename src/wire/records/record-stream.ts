@@ -35,7 +35,7 @@ export const SMALL_RECORD_SIZE_MAX = WINDOW_SIZE / 2;
 /** The work between two yields is counted in bytes, plus this much for each record. */
 const RECORD_WORK = 128;
 const STEP_WORK = 1024 * 1024;
-export const OBJECT_SIZE = 128;
+const OBJECT_SIZE = 128;
 
 /** The work since the last yield. Streams that run one after another share it, so that many small batches yield too. */
 export interface Pace {
@@ -171,10 +171,13 @@ export class RecordStream {
 export type LoadedRecords<Item = Record> = Generator<Item | Pause, void, void>;
 type RecordRange = { readonly startOffset: number; readonly endOffset?: number };
 
+/** Estimates the memory that the objects of a loaded record take. */
+export const objectsSize = (headerCount: number): number => OBJECT_SIZE * (1 + headerCount);
+
 /** Estimates the memory that a loaded record takes, including its objects. */
 export function loadedSize({ key, value, headers }: Record): number {
-  let size = OBJECT_SIZE + (key?.length ?? 0) + (value?.length ?? 0);
-  for (const item of headers) size += OBJECT_SIZE + item.key.length + (item.value?.length ?? 0);
+  let size = objectsSize(headers.length) + (key?.length ?? 0) + (value?.length ?? 0);
+  for (const item of headers) size += item.key.length + (item.value?.length ?? 0);
   return size;
 }
 
@@ -191,7 +194,7 @@ export function* convertedRecords<Item>(
   batch: Buffer,
   { startOffset, endOffset = Number.POSITIVE_INFINITY }: RecordRange,
   records: RecordStream,
-  convert: (cursor: RecordCursor) => Item,
+  convert: (cursor: RecordCursor, offset: number) => Item,
 ): LoadedRecords<Item> {
   const baseOffset = header.baseOffset(batch, 0);
   try {
@@ -199,7 +202,7 @@ export function* convertedRecords<Item>(
       const record = records.next() ?? (yield* records.nextInSteps());
       const offset = baseOffset + record.offsetDelta;
       if (offset < startOffset || offset >= endOffset) continue;
-      yield convert(record instanceof LargeRecord ? yield* record.load() : records.detached(record));
+      yield convert(record instanceof LargeRecord ? yield* record.load() : records.detached(record), offset);
     }
     yield* records.ensureNoneRemaining();
   } finally {

@@ -167,13 +167,6 @@ export function recordTimestamp(batch: Buffer, timestampDelta: Long): Long {
     : header.timestampAt(header.baseTimestamp(batch, 0), timestampDelta);
 }
 
-/** Like `recordTimestamp`, but reads the header only once for all records. */
-export function timestampsOf(batch: Buffer): (timestampDelta: Long) => Long {
-  const isAppendTime = header.isLogAppendTime(header.attributes(batch, 0));
-  const base = recordTimestamp(batch, 0);
-  return (timestampDelta) => (isAppendTime ? base : header.timestampAt(base, timestampDelta));
-}
-
 /** Returns the cursor's current record. Its key, value and header values are views of the cursor's buffer. */
 export function recordAt(batch: Buffer, cursor: RecordCursor): Record {
   return {

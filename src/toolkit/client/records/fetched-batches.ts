@@ -10,10 +10,10 @@ import * as header from '../../../wire/records/record-batch.ts';
 import {
   convertedRecords,
   type LoadedRecords,
-  OBJECT_SIZE,
+  objectsSize,
   RecordStream,
 } from '../../../wire/records/record-stream.ts';
-import { batches, ensureValidBatch, readRecords, timestampsOf } from '../../../wire/records/records.ts';
+import { batches, ensureValidBatch, readRecords, recordTimestamp } from '../../../wire/records/records.ts';
 import type { RecordData } from '../../public/records.ts';
 import { NO_HEADERS } from './encoded-record.ts';
 import type { FetchedPartition } from './partition-requests.ts';
@@ -82,11 +82,9 @@ export class BatchDecoder {
     ensureValidBatch(batch, 0);
     this.#batch = batch;
     this.#stream = new RecordStream(batch);
-    const [baseOffset, timestampOf] = [header.baseOffset(batch, 0), timestampsOf(batch)];
-    this.#records = convertedRecords(batch, range, this.#stream, (cursor) => {
+    this.#records = convertedRecords(batch, range, this.#stream, (cursor, offset) => {
       const { key, value } = cursor;
-      const offset = baseOffset + cursor.offsetDelta;
-      const timestamp = timestampOf(cursor.timestampDelta);
+      const timestamp = recordTimestamp(batch, cursor.timestampDelta);
       const rawHeaders =
         cursor.headerCount === 0 ? NO_HEADERS : cursor.headers().map((item) => [item.key, item.value] as const);
       const record: RecordDraft = { topic, partition, offset, timestamp: Number(timestamp), key, value, rawHeaders };
@@ -142,7 +140,7 @@ export class BatchDecoder {
         record.leaderEpoch = leaderEpoch;
       }
       records.push(record);
-      bytes += OBJECT_SIZE * (1 + record.rawHeaders.length) + recordSize(record);
+      bytes += objectsSize(record.rawHeaders.length) + recordSize(record);
       // The offset deltas of an uncompressed batch need not increase.
       this.nextOffset = Math.max(this.nextOffset, Math.min(record.offset + 1, batchEnd));
     }
