@@ -2,7 +2,7 @@
 import { writeFileSync } from 'node:fs';
 import { pathToFileURL } from 'node:url';
 import { Command, type Option } from 'commander';
-import { addConnectionFlags } from '../src/cli/client/connection-flags.ts';
+import { addConnectionFlags } from '../src/cli/client/connection/connection-flags.ts';
 import { parseCommandLine } from '../src/cli/command-line.ts';
 import { COMMAND_NAMES } from '../src/cli/usage-hints.ts';
 

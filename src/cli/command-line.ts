@@ -8,7 +8,7 @@ import { type CheckArguments, defineCheck } from './check/check-arguments.ts';
 import type { ClientCommand } from './client/client-command.ts';
 import { isClientCommand } from './client/command-names.ts';
 import { addClientCommand } from './client/commands.ts';
-import { usageText } from './client/connection-flags.ts';
+import { usageText } from './client/connection/connection-flags.ts';
 import type { WaitCommand } from './client/wait.ts';
 import type { StatusCommand, StopCommand } from './control-commands.ts';
 import type { FormatArguments } from './format-command.ts';

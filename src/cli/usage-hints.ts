@@ -6,8 +6,8 @@ import { closestName } from '../base/closest-name.ts';
 import { printable } from '../base/printable.ts';
 import { flagWith, ottla, type Wording, wording } from '../base/suggestion.ts';
 import { CLIENT_COMMANDS, isClientCommand, spelled } from './client/command-names.ts';
-import { usageText } from './client/connection-flags.ts';
-import { acceptedOptions, clientFlagAdvice } from './client/flag-hints.ts';
+import { usageText } from './client/connection/connection-flags.ts';
+import { acceptedOptions, clientFlagAdvice } from './client/flags/flag-hints.ts';
 import { hasSecrets, maskedArguments, maskedValue, SECRET_NAME } from './secret-arguments.ts';
 
 const BROKER_COMMANDS = ['start', 'status', 'stop', 'run', 'check', 'format'];

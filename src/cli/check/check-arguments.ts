@@ -4,7 +4,7 @@ import { BINARY_FORMATS, type BinaryFormat } from '../../base/binary-formats.ts'
 import { errorMessage } from '../../base/error-text.ts';
 import { quoted } from '../../base/phrases.ts';
 import type { Delivery } from '../../toolkit/check/spec.ts';
-import { collectPair, oneOf, timeoutMs, wholeNumber } from '../client/flag-values.ts';
+import { collectPair, oneOf, timeoutMs, wholeNumber } from '../client/flags/flag-values.ts';
 import { addDeliveryOptions, type DeliveryFlags, deliveryRules } from '../client/verify.ts';
 import { examplesText } from '../help-text.ts';
 import { addBrokerOptions, type BrokerArguments, brokerArguments } from '../run/run-arguments.ts';

@@ -6,10 +6,10 @@ import type { Sample, SampleSource } from '../../toolkit/check/topic-feeder.ts';
 import { type EncodedRecord, type Input, TYPED } from '../../toolkit/client/records/encoded-record.ts';
 import { type Json, JsonNumber, parseExactJson, printExactJson } from '../../toolkit/json/exact-json.ts';
 import { invalid } from '../../toolkit/public/errors.ts';
-import { fromFormat } from '../client/binary-input.ts';
-import { asUtf8 } from '../client/input-encoding.ts';
-import { splitJson } from '../client/json-input.ts';
-import { recordParser } from '../client/record-input.ts';
+import { asUtf8 } from '../client/input/input-encoding.ts';
+import { fromFormat } from '../client/produce/binary-input.ts';
+import { splitJson } from '../client/produce/json-input.ts';
+import { recordParser } from '../client/produce/record-input.ts';
 import type { CheckArguments } from './check-arguments.ts';
 
 type Flags = CheckArguments['flags'];

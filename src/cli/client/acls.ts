@@ -21,14 +21,14 @@ import {
   rulesIn,
 } from './acls-flags.ts';
 import { addExamples, defaultSubcommand, type Select } from './client-command.ts';
-import { addYesFlag, type ConfirmationFlags, confirm } from './confirmation.ts';
+import { inBrokerIfServed } from './connection/in-broker.ts';
 import type { Context } from './context.ts';
 import { NegativeResultError } from './exit-codes.ts';
-import { given } from './flag-values.ts';
-import { inBrokerIfServed } from './in-broker.ts';
-import type { Output } from './output.ts';
-import { readInput } from './read-input.ts';
-import { alignedLines, type Table } from './table.ts';
+import { given } from './flags/flag-values.ts';
+import { addYesFlag, type ConfirmationFlags, confirm } from './input/confirmation.ts';
+import { readInput } from './input/read-input.ts';
+import type { Output } from './output/output.ts';
+import { alignedLines, type Table } from './output/table.ts';
 
 interface ChangeFlags extends AclFlags {
   file?: string[];

@@ -2,7 +2,7 @@
 import { type Command, InvalidArgumentError } from 'commander';
 import { formatDuration } from '../../toolkit/control-api/time/duration.ts';
 import { addExamples, type Select } from './client-command.ts';
-import { durationMs } from './flag-values.ts';
+import { durationMs } from './flags/flag-values.ts';
 
 export function defineAdvance(advance: Command, select: Select): void {
   advance.argument('<duration>', 'such as 8d, 1h30m or 500ms', durationWithUnit).action((duration: number) =>

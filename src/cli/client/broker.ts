@@ -3,7 +3,7 @@ import type { Command } from 'commander';
 import { formatEndpoint } from '../../config/listeners.ts';
 import { addExamples, defaultSubcommand, type Select } from './client-command.ts';
 import type { Context } from './context.ts';
-import { INT32_MAX, wholeNumber } from './flag-values.ts';
+import { INT32_MAX, wholeNumber } from './flags/flag-values.ts';
 
 const ACTIONS = [
   ['kill', 'Killed', 'crash a broker, which stays down until it is restarted'],

@@ -15,7 +15,7 @@ import { STDERR } from '../descriptor-output.ts';
 import { addExamples, defaultSubcommand, type Select } from './client-command.ts';
 import type { Context } from './context.ts';
 import { waitLimitMs } from './fault.ts';
-import { given, oneOf, wholeNumber } from './flag-values.ts';
+import { given, oneOf, wholeNumber } from './flags/flag-values.ts';
 import { interruptibly } from './interruption.ts';
 
 interface StopFlags {

@@ -4,11 +4,11 @@ import type { Command } from 'commander';
 import { LOOKUP_CLIENT_ID } from '../../base/client-traits.ts';
 import { OUTAGE_MAX_MS, RETRY_MS } from '../../toolkit/client/retry-times.ts';
 import { type Examples, examplesText } from '../help-text.ts';
-import { type ConnectionArguments, DEFAULT_ADDRESS } from './client-properties.ts';
-import { type ConnectionFlags, connectionOf } from './connection-flags.ts';
+import { type ConnectionArguments, DEFAULT_ADDRESS } from './connection/client-properties.ts';
+import { type ConnectionFlags, connectionOf } from './connection/connection-flags.ts';
 import type { Context } from './context.ts';
 import { EXIT_CODES_HELP } from './exit-codes.ts';
-import { refuseUnknownSubcommand } from './subcommand-hints.ts';
+import { refuseUnknownSubcommand } from './flags/subcommand-hints.ts';
 
 export interface ClientCommand extends ConnectionArguments {
   readonly kind: 'client';

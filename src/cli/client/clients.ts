@@ -2,7 +2,7 @@
 import type { Command } from 'commander';
 import { addExamples, defaultSubcommand, type Select } from './client-command.ts';
 import type { Context } from './context.ts';
-import { durationCell } from './duration-cell.ts';
+import { durationCell } from './output/duration-cell.ts';
 
 export function defineClients(clients: Command, select: Select): void {
   defaultSubcommand(clients, 'list')

@@ -12,8 +12,8 @@ import { nullIfUnsupported } from '../../toolkit/client/request-errors.ts';
 import { TestkitError } from '../../toolkit/public/errors.ts';
 import { table } from '../banner.ts';
 import { addExamples, type Select } from './client-command.ts';
+import { inBrokerIfServed } from './connection/in-broker.ts';
 import type { Context } from './context.ts';
-import { inBrokerIfServed } from './in-broker.ts';
 
 export function defineCluster(cluster: Command, select: Select): void {
   cluster.action(() => select(show));

@@ -5,8 +5,8 @@ import type { ClientSession } from '../../toolkit/client/client-session.ts';
 import type { RegistryTransport } from '../../toolkit/client/schemas/registry-transport.ts';
 import type { KAFKA_OPERATIONS } from '../../toolkit/control-api/kafka-operations.ts';
 import type { Backend, Input, Output as Result } from '../../toolkit/public/operations.ts';
-import type { ClientProperties } from './client-properties.ts';
-import type { Output } from './output.ts';
+import type { ClientProperties } from './connection/client-properties.ts';
+import type { Output } from './output/output.ts';
 
 export type KafkaOperation = keyof typeof KAFKA_OPERATIONS;
 

@@ -10,10 +10,10 @@ import type { CopyOptions, CopyStep } from '../../toolkit/public/copy.ts';
 import { TestkitError } from '../../toolkit/public/errors.ts';
 import { addExamples, addRegistryFlag, type Select } from './client-command.ts';
 import type { Context } from './context.ts';
-import { given, INT32_MAX, timeMs, wholeNumber } from './flag-values.ts';
+import { given, INT32_MAX, timeMs, wholeNumber } from './flags/flag-values.ts';
 import { interruptibly } from './interruption.ts';
-import { type Output, scanProgress } from './output.ts';
-import { configuredPartitioner, PARTITIONER_HELP, partitionerOption } from './partitioner-choice.ts';
+import { type Output, scanProgress } from './output/output.ts';
+import { configuredPartitioner, PARTITIONER_HELP, partitionerOption } from './produce/partitioner-choice.ts';
 
 type Copy = CopyOptions & { readonly topic: string };
 

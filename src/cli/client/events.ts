@@ -7,10 +7,10 @@ import { ottlaClient, type Wording, wording } from '../../base/suggestion.ts';
 import type { EventKind, EventOptions, KafkaEvent } from '../../toolkit/public/events.ts';
 import { localTime } from '../terminal-format.ts';
 import { addExamples, type Select } from './client-command.ts';
+import { retryingBackend } from './connection/http-backend.ts';
 import type { Context } from './context.ts';
-import { given, INT32_MAX, oneOf, timeMs, wholeNumber } from './flag-values.ts';
-import { retryingBackend } from './http-backend.ts';
-import type { Output } from './output.ts';
+import { given, INT32_MAX, oneOf, timeMs, wholeNumber } from './flags/flag-values.ts';
+import type { Output } from './output/output.ts';
 
 /** How long each request of `--follow` waits for an event. */
 const POLL_MS = 20_000;

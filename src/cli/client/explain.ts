@@ -1,7 +1,7 @@
 /** `ottla explain` */
 
 import type { Command } from 'commander';
-import { linesOf, terminalLinesOf } from '../../toolkit/client/admin/finding-text.ts';
+import { linesOf, terminalLinesOf } from '../../toolkit/client/findings/finding-text.ts';
 import { addExamples, type Select } from './client-command.ts';
 import type { Context } from './context.ts';
 

@@ -5,7 +5,7 @@ import { WAIT_MAX_MS } from '../../toolkit/client/wait-timeouts.ts';
 import type { FaultRule } from '../../toolkit/public/faults.ts';
 import { addExamples, defaultSubcommand, type Select } from './client-command.ts';
 import type { Context } from './context.ts';
-import { durationMs, given, INT32_MAX, oneOf, timeoutMs, wholeNumber } from './flag-values.ts';
+import { durationMs, given, INT32_MAX, oneOf, timeoutMs, wholeNumber } from './flags/flag-values.ts';
 
 type AddFlags = Omit<FaultRule, 'delayMs'> & { delay?: number };
 

@@ -11,8 +11,8 @@ import type { GroupDetails, SeekOptions } from '../../toolkit/public/groups.ts';
 import { table } from '../banner.ts';
 import { addExamples, defaultSubcommand, type Select } from './client-command.ts';
 import type { Context } from './context.ts';
-import { given, INT32_MAX, timeMs, wholeNumber } from './flag-values.ts';
-import type { Output } from './output.ts';
+import { given, INT32_MAX, timeMs, wholeNumber } from './flags/flag-values.ts';
+import type { Output } from './output/output.ts';
 
 interface SeekFlags {
   to?: SeekOptions['to'];

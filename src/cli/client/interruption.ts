@@ -2,7 +2,7 @@
 import { systemClock } from '../../base/system.ts';
 import { TestkitError } from '../../toolkit/public/errors.ts';
 import { onStopSignals } from '../stop-signals.ts';
-import type { Output } from './output.ts';
+import type { Output } from './output/output.ts';
 
 /**
  * Runs `work` with a signal that aborts at a stop signal. When the work has settled, the process ends by that signal, as

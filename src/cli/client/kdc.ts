@@ -6,7 +6,7 @@ import { formatDuration } from '../../toolkit/control-api/time/duration.ts';
 import type { KdcChange } from '../../toolkit/public/kerberos.ts';
 import { addExamples, defaultSubcommand, type Select } from './client-command.ts';
 import type { Context } from './context.ts';
-import { flagValue, given } from './flag-values.ts';
+import { flagValue, given } from './flags/flag-values.ts';
 
 interface SetFlags {
   readonly ticketLifetime?: number;

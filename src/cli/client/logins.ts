@@ -4,7 +4,7 @@ import { parseLifetime } from '../../toolkit/control-api/kdc/kdc-durations.ts';
 import { earlierSessionsNote, loginFacts } from '../../toolkit/control-api/logins/status-text.ts';
 import { addExamples, defaultSubcommand, type Select } from './client-command.ts';
 import type { Context } from './context.ts';
-import { flagValue, given, wholeNumber } from './flag-values.ts';
+import { flagValue, given, wholeNumber } from './flags/flag-values.ts';
 
 interface SetFlags {
   readonly sessionLifetime?: number;

@@ -9,7 +9,7 @@ import { invalid } from '../../toolkit/public/errors.ts';
 import type { QuotaChanges, QuotaEntity } from '../../toolkit/public/security.ts';
 import { addExamples, defaultSubcommand, type Select } from './client-command.ts';
 import type { Context } from './context.ts';
-import { given } from './flag-values.ts';
+import { given } from './flags/flag-values.ts';
 import { addIfExistsFlag, type RemovalFlags, removedNames } from './removed-names.ts';
 
 interface EntityFlags {

@@ -3,7 +3,7 @@ import type { Command } from 'commander';
 import { refuseMisspeltTopics } from '../../toolkit/control-api/reset/kept-topics.ts';
 import type { ResetOptions } from '../../toolkit/public/snapshots.ts';
 import { addExamples, type Select } from './client-command.ts';
-import { given } from './flag-values.ts';
+import { given } from './flags/flag-values.ts';
 
 export function defineReset(reset: Command, select: Select): void {
   reset

@@ -12,23 +12,23 @@ import { KAFKA_OPERATIONS } from '../../toolkit/control-api/kafka-operations.ts'
 import type { OperationTable } from '../../toolkit/control-api/operation.ts';
 import { TestkitError } from '../../toolkit/public/errors.ts';
 import type { Backend } from '../../toolkit/public/operations.ts';
-import { hasFeature } from './broker-features.ts';
-import { brokerNotice, doubtAboutBroker } from './broker-notice.ts';
 import type { ClientCommand } from './client-command.ts';
-import { type ClientProperties, loadClientProperties } from './client-properties.ts';
-import { VERIFICATION_SETTING } from './client-tls.ts';
-import type { AdvisedClient } from './connection-advice.ts';
-import { connectionFlags } from './connection-flags.ts';
+import { hasFeature } from './connection/broker-features.ts';
+import { brokerNotice, doubtAboutBroker } from './connection/broker-notice.ts';
+import { type ClientProperties, loadClientProperties } from './connection/client-properties.ts';
+import { VERIFICATION_SETTING } from './connection/client-tls.ts';
+import type { AdvisedClient } from './connection/connection-advice.ts';
+import { connectionFlags } from './connection/connection-flags.ts';
+import { warnOfFullDisks } from './connection/disk-warning.ts';
+import { httpBackend } from './connection/http-backend.ts';
+import { httpGroupInsight } from './connection/http-group-insight.ts';
+import { httpInsight } from './connection/http-insight.ts';
+import { httpRegistry, mayHaveSubjects } from './connection/http-registry.ts';
+import { findLocalBrokers, withClusterAddresses } from './connection/local-brokers.ts';
+import { SocketBrokers } from './connection/socket-brokers.ts';
 import type { Context, KafkaOperation } from './context.ts';
-import { warnOfFullDisks } from './disk-warning.ts';
 import { exitCodeOf, INCOMPATIBLE_EXIT_CODE, IncompatibleSchemaError, NegativeResultError } from './exit-codes.ts';
-import { httpBackend } from './http-backend.ts';
-import { httpGroupInsight } from './http-group-insight.ts';
-import { httpInsight } from './http-insight.ts';
-import { httpRegistry, mayHaveSubjects } from './http-registry.ts';
-import { findLocalBrokers, withClusterAddresses } from './local-brokers.ts';
-import { Output, OutputClosedError, type OutputStream } from './output.ts';
-import { SocketBrokers } from './socket-brokers.ts';
+import { Output, OutputClosedError, type OutputStream } from './output/output.ts';
 
 export interface StandardStreams {
   readonly stdin: ReturnType<Context['input']>;

@@ -4,7 +4,7 @@ import type { Command } from 'commander';
 import { counted } from '../../base/phrases.ts';
 import { addExamples, defaultSubcommand, type Select } from './client-command.ts';
 import type { Context } from './context.ts';
-import { writeOutputFile } from './output-file.ts';
+import { writeOutputFile } from './output/output-file.ts';
 
 export function defineSnapshot(snapshot: Command, select: Select): void {
   defaultSubcommand(snapshot, 'create')

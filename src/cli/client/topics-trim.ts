@@ -8,10 +8,10 @@ import { checkedInput } from '../../toolkit/client/checked-input.ts';
 import { adminOperations } from '../../toolkit/control-api/admin/operations.ts';
 import type { TrimmedPartition, TrimOptions } from '../../toolkit/public/topics.ts';
 import type { Select } from './client-command.ts';
-import { addYesFlag, type ConfirmationFlags, confirm } from './confirmation.ts';
-import { usageText } from './connection-flags.ts';
+import { usageText } from './connection/connection-flags.ts';
 import type { Context } from './context.ts';
-import { given, INT32_MAX, timeMs, wholeNumber } from './flag-values.ts';
+import { given, INT32_MAX, timeMs, wholeNumber } from './flags/flag-values.ts';
+import { addYesFlag, type ConfirmationFlags, confirm } from './input/confirmation.ts';
 import { forEachTopic } from './topics-each.ts';
 
 interface TrimFlags extends ConfirmationFlags {

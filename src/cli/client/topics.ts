@@ -8,8 +8,8 @@ import type { NewPartitions, TopicDetails } from '../../toolkit/public/topics.ts
 import { table } from '../banner.ts';
 import { addExamples, defaultSubcommand, type Select } from './client-command.ts';
 import type { Context } from './context.ts';
-import { collectPair, given, INT32_MAX, wholeNumber } from './flag-values.ts';
-import type { Output } from './output.ts';
+import { collectPair, given, INT32_MAX, wholeNumber } from './flags/flag-values.ts';
+import type { Output } from './output/output.ts';
 import { forEachTopic } from './topics-each.ts';
 import { defineTrims } from './topics-trim.ts';
 

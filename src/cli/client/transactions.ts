@@ -15,10 +15,10 @@ import { transactionOperations } from '../../toolkit/control-api/transactions/op
 import { TestkitError } from '../../toolkit/public/errors.ts';
 import type { TransactionPartition } from '../../toolkit/public/transactions.ts';
 import { addExamples, defaultSubcommand, type Select } from './client-command.ts';
-import { addYesFlag, type ConfirmationFlags, confirm } from './confirmation.ts';
 import type { Context } from './context.ts';
-import { durationCell } from './duration-cell.ts';
-import { INT32_MAX, wholeNumber } from './flag-values.ts';
+import { INT32_MAX, wholeNumber } from './flags/flag-values.ts';
+import { addYesFlag, type ConfirmationFlags, confirm } from './input/confirmation.ts';
+import { durationCell } from './output/duration-cell.ts';
 
 export function defineTransactions(transactions: Command, select: Select): void {
   defaultSubcommand(transactions, 'list')

@@ -5,11 +5,11 @@ import { scramMechanisms } from '../../metadata/scram-credential.ts';
 import { invalid, TestkitError } from '../../toolkit/public/errors.ts';
 import type { ScramMechanism } from '../../toolkit/public/security.ts';
 import { addExamples, defaultSubcommand, type Select } from './client-command.ts';
-import { addYesFlag, type ConfirmationFlags, confirm } from './confirmation.ts';
+import { inBrokerIfServed } from './connection/in-broker.ts';
 import type { Context } from './context.ts';
-import { given, oneOf, wholeNumber } from './flag-values.ts';
-import { inBrokerIfServed } from './in-broker.ts';
-import { readNewPassword } from './users-password.ts';
+import { given, oneOf, wholeNumber } from './flags/flag-values.ts';
+import { addYesFlag, type ConfirmationFlags, confirm } from './input/confirmation.ts';
+import { readNewPassword } from './input/users-password.ts';
 
 interface SetFlags {
   newPassword?: string;

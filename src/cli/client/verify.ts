@@ -11,8 +11,8 @@ import { invalid, TestkitError } from '../../toolkit/public/errors.ts';
 import { addExamples, addRegistryFlag, type Select } from './client-command.ts';
 import type { Context } from './context.ts';
 import { NegativeResultError } from './exit-codes.ts';
-import { given, oneOf } from './flag-values.ts';
-import { readInput } from './read-input.ts';
+import { given, oneOf } from './flags/flag-values.ts';
+import { readInput } from './input/read-input.ts';
 
 export interface DeliveryFlags {
   guarantee?: DeliveryGuarantee;

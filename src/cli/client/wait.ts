@@ -5,16 +5,16 @@ import { errorMessage } from '../../base/error-text.ts';
 import { systemClock, systemTimer } from '../../base/system.ts';
 import { type Endpoint, formatEndpoint } from '../../config/listeners.ts';
 import { waitUntilServing } from '../../net/wait-until-serving.ts';
-import { type Explainer, explainedTimeout } from '../../toolkit/client/admin/failure-findings.ts';
 import { PollTimeoutError } from '../../toolkit/client/admin/polling.ts';
+import { type Explainer, explainedTimeout } from '../../toolkit/client/findings/failure-findings.ts';
 import { WAIT_MAX_MS } from '../../toolkit/client/wait-timeouts.ts';
 import { formatDuration } from '../../toolkit/control-api/time/duration.ts';
 import { TestkitError } from '../../toolkit/public/errors.ts';
 import type { WaitCondition } from '../../toolkit/public/groups.ts';
 import { addExamples, addRegistryFlag, DEFAULT_ADDRESS, type Select } from './client-command.ts';
-import { bootstrapOf, type ConnectionFlags } from './connection-flags.ts';
+import { bootstrapOf, type ConnectionFlags } from './connection/connection-flags.ts';
 import type { Context } from './context.ts';
-import { given, timeoutMs, wholeNumber } from './flag-values.ts';
+import { given, timeoutMs, wholeNumber } from './flags/flag-values.ts';
 
 /** Waits only until one address responds, which needs no TLS settings or login. */
 export interface WaitCommand {

@@ -6,7 +6,7 @@ import { systemTimer } from '../../base/system.ts';
 import { RegistryApi } from '../../toolkit/client/schemas/registry-api.ts';
 import { subjectNames } from '../../toolkit/client/schemas/registry-entries.ts';
 import { addRegistryFlag, clientCommandOf } from '../client/client-command.ts';
-import { addConnectionFlags, type ConnectionFlags } from '../client/connection-flags.ts';
+import { addConnectionFlags, type ConnectionFlags } from '../client/connection/connection-flags.ts';
 import type { Context } from '../client/context.ts';
 import { runClientCommand } from '../client/run-client-command.ts';
 import type { NameKind, Position } from './expectation.ts';

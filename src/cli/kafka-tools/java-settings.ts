@@ -1,5 +1,5 @@
 /** Finds the client settings that Ottla's commands accept or ignore, and that stop a Java client from starting. */
-import type { ClientSettings } from '../client/client-settings.ts';
+import type { ClientSettings } from '../client/connection/client-settings.ts';
 import { isInteger, type ToolOptions } from './tool-options.ts';
 
 export type JavaClient = 'admin' | 'producer' | 'consumer';

@@ -14,7 +14,7 @@ import { lacksActiveController, MISSING_MAJORITY } from '../../toolkit/client/ad
 import type { ClusterClient } from '../../toolkit/client/cluster-client.ts';
 import { isRetriable, withPackageFailure } from '../../toolkit/client/request-errors.ts';
 import { TestkitError } from '../../toolkit/public/errors.ts';
-import { Output } from '../client/output.ts';
+import { Output } from '../client/output/output.ts';
 import type { StandardStreams } from '../client/run-client-command.ts';
 import { withException } from './exceptions.ts';
 import { MISSING_SCRIPTS, refuseScript } from './missing-scripts.ts';

@@ -1,5 +1,5 @@
 /** The interface between one of Kafka's commands and the code that runs it. */
-import type { Output } from '../client/output.ts';
+import type { Output } from '../client/output/output.ts';
 import type { StandardStreams } from '../client/run-client-command.ts';
 import type { Connection, ConnectOptions } from './tool-connection.ts';
 import type { OptionSpecs, ToolOptions } from './tool-options.ts';

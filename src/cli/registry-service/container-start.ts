@@ -1,6 +1,6 @@
 /** Starts a standalone registry from settings that the container image has taken from its variables. */
-import { type ClientProperties, loadClientProperties } from '../client/client-properties.ts';
-import type { ClientSettings } from '../client/client-settings.ts';
+import { type ClientProperties, loadClientProperties } from '../client/connection/client-properties.ts';
+import type { ClientSettings } from '../client/connection/client-settings.ts';
 import { findBrokers } from '../zookeeper/find-brokers.ts';
 import { exitingOnStop } from './exit-promptly.ts';
 import type { ServeOptions } from './serve-options.ts';

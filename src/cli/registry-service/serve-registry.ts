@@ -20,8 +20,8 @@ import { CLIENT_ID } from '../../toolkit/schema-registry/service/election-protoc
 import { REQUEST_TIMEOUT_MS } from '../../toolkit/schema-registry/service/schemas-topic.ts';
 import { siteHandler } from '../../toolkit/schema-registry/service/site-handler.ts';
 import { StandaloneRegistry } from '../../toolkit/schema-registry/service/standalone-registry.ts';
-import type { ClientProperties } from '../client/client-properties.ts';
-import { SocketBrokers } from '../client/socket-brokers.ts';
+import type { ClientProperties } from '../client/connection/client-properties.ts';
+import { SocketBrokers } from '../client/connection/socket-brokers.ts';
 import { openOutput, STDERR, STDOUT } from '../descriptor-output.ts';
 import { createLogger } from '../logger.ts';
 import { onStopSignals } from '../stop-signals.ts';

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { PassThrough, Readable } from 'node:stream';
 import { afterAll, expect, test } from 'vitest';
 import { CLIENT_COMMANDS } from '../../../src/cli/client/command-names.ts';
-import { FOREIGN_CLIENT_FLAGS } from '../../../src/cli/client/flag-hints.ts';
+import { FOREIGN_CLIENT_FLAGS } from '../../../src/cli/client/flags/flag-hints.ts';
 import { runTool } from '../../../src/cli/kafka-tools/run-tool.ts';
 import { namesBySpelling } from '../../../src/cli/kafka-tools/tool-options.ts';
 import { TOOLS } from '../../../src/cli/kafka-tools/tools.ts';

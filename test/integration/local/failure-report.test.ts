@@ -5,7 +5,7 @@ import { connect } from '../../../src/index.ts';
 import { BrokerPool } from '../../../src/local/fixtures/broker-pool.ts';
 import { failureReport } from '../../../src/local/fixtures/failure-report.ts';
 import { planOf, prepare, startKafka } from '../../../src/local/fixtures/lifecycle.ts';
-import { findingLines } from '../../../src/toolkit/client/admin/failure-findings.ts';
+import { findingLines } from '../../../src/toolkit/client/findings/failure-findings.ts';
 import { readCondition } from '../../../src/toolkit/control-api/explain/evidence.ts';
 import { startTestkit } from '../../support/clusters/front-ends.ts';
 import { clientOf } from '../control-api/reset/clients.ts';

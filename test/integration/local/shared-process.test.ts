@@ -3,7 +3,7 @@ import { execFile, spawnSync } from 'node:child_process';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { bootstrapProblem } from '../../../src/cli/client/connection-problems.ts';
+import { bootstrapProblem } from '../../../src/cli/client/connection/connection-problems.ts';
 import { Broker, connect } from '../../../src/index.ts';
 import { explainFailure } from '../../../src/toolkit/control-api/remote/failure-causes.ts';
 

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { BlockPrinter } from '../../../src/cli/client/block-printer.ts';
+import { BlockPrinter } from '../../../src/cli/client/consume/block-printer.ts';
 
 const signal = new AbortController().signal;
 const records = Array.from({ length: 200 }, (_, offset) => ({

@@ -4,7 +4,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, describe, expect, test } from 'vitest';
 import { silentLogger } from '../../../src/base/logger.ts';
-import { readPemFile } from '../../../src/cli/client/pem-files.ts';
+import { readPemFile } from '../../../src/cli/client/connection/pem-files.ts';
 import { readAssignments, readPartitions, readTopics } from '../../../src/cli/kafka-tools/partitions/json-files.ts';
 import { givenSchema } from '../../../src/cli/kafka-tools/schemas/schema-choice.ts';
 import { ToolOptions } from '../../../src/cli/kafka-tools/tool-options.ts';

@@ -1,6 +1,6 @@
 import { setImmediate } from 'node:timers/promises';
 import { expect, it } from 'vitest';
-import { parseAhead } from '../../../src/cli/client/parse-ahead.ts';
+import { parseAhead } from '../../../src/cli/client/produce/parse-ahead.ts';
 
 const record = { key: null, value: null, headers: [] };
 

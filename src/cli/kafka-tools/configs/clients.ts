@@ -13,8 +13,8 @@ import {
   startupUserError,
 } from '../../../toolkit/control-api/security/users.ts';
 import type { ClientQuota } from '../../../toolkit/public/security.ts';
-import { httpBackend } from '../../client/http-backend.ts';
-import { inBrokerIfServed } from '../../client/in-broker.ts';
+import { httpBackend } from '../../client/connection/http-backend.ts';
+import { inBrokerIfServed } from '../../client/connection/in-broker.ts';
 import type { Connection } from '../tool-connection.ts';
 import { ToolError } from '../tool-error.ts';
 import type { ToolOptions } from '../tool-options.ts';

@@ -7,9 +7,9 @@ import type { Delivery } from '../../../toolkit/client/consumer/record-source.ts
 import type { BatchRecord } from '../../../toolkit/client/records/fetched-batches.ts';
 import { TestkitError } from '../../../toolkit/public/errors.ts';
 import type { SchemaType } from '../../../toolkit/public/schemas.ts';
-import { BlockPrinter, type Part, type RecordFormat } from '../../client/block-printer.ts';
+import { BlockPrinter, type Part, type RecordFormat } from '../../client/consume/block-printer.ts';
 import { interruptibly } from '../../client/interruption.ts';
-import { ignoreClosedOutput } from '../../client/output.ts';
+import { ignoreClosedOutput } from '../../client/output/output.ts';
 import { exceptionOf } from '../exceptions.ts';
 import { FORMATS, registrySession, typeOfClass } from '../schemas/registry.ts';
 import { SCHEMA_FORMATTER_PROPERTIES, schemaFormatter } from '../schemas/schema-formatter.ts';

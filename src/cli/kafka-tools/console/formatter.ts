@@ -1,7 +1,7 @@
 /** The output of Kafka's DefaultMessageFormatter. */
 import { printable } from '../../../base/printable.ts';
 import type { BatchRecord } from '../../../toolkit/client/records/fetched-batches.ts';
-import type { Part } from '../../client/block-printer.ts';
+import type { Part } from '../../client/consume/block-printer.ts';
 import { deserializerOf } from './deserializers.ts';
 import { isOn, type Properties } from './properties.ts';
 

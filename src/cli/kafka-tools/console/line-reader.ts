@@ -5,7 +5,7 @@ import { javaSplit } from '../../../base/java-split.ts';
 import { quoted } from '../../../base/phrases.ts';
 import { type EncodedRecord, NO_HEADERS } from '../../../toolkit/client/records/encoded-record.ts';
 import { invalid } from '../../../toolkit/public/errors.ts';
-import { CARRIAGE_RETURN, needleOf, textLines } from '../../client/split-input.ts';
+import { CARRIAGE_RETURN, needleOf, textLines } from '../../client/input/split-input.ts';
 import { isOn, type Properties } from './properties.ts';
 
 const SEPARATORS = {

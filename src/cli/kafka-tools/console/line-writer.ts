@@ -6,7 +6,7 @@ import { InputProgress } from '../../../toolkit/client/records/failed-write.ts';
 import { type PreparedWrite, Producer } from '../../../toolkit/client/records/producer.ts';
 import { invalid, TestkitError } from '../../../toolkit/public/errors.ts';
 import { compressionTypes, RECORD_BATCH_OVERHEAD } from '../../../wire/records/record-batch.ts';
-import type { NumberedRecords } from '../../client/parse-ahead.ts';
+import type { NumberedRecords } from '../../client/produce/parse-ahead.ts';
 import type { Connection } from '../tool-connection.ts';
 import { choiceOf, countOf, refuseProperties } from './properties.ts';
 

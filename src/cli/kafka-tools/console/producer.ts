@@ -3,10 +3,10 @@
 import { unlessAborted } from '../../../base/abortable-waits.ts';
 import { TestkitError } from '../../../toolkit/public/errors.ts';
 import type { SchemaType } from '../../../toolkit/public/schemas.ts';
-import { asUtf8 } from '../../client/input-encoding.ts';
+import { asUtf8 } from '../../client/input/input-encoding.ts';
+import { chunksOf } from '../../client/input/standard-input.ts';
 import { interruptibly } from '../../client/interruption.ts';
-import { type PieceParser, parseAhead } from '../../client/parse-ahead.ts';
-import { chunksOf } from '../../client/standard-input.ts';
+import { type PieceParser, parseAhead } from '../../client/produce/parse-ahead.ts';
 import { withException } from '../exceptions.ts';
 import { FORMATS, registrySession, typeOfClass } from '../schemas/registry.ts';
 import { SCHEMA_READER_PROPERTIES, schemaEncoder } from '../schemas/schema-reader.ts';

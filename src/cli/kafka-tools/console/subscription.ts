@@ -12,8 +12,8 @@ import type { Isolation } from '../../../toolkit/client/records/partition-reques
 import { assertSuccess } from '../../../toolkit/client/request-errors.ts';
 import { invalid, TestkitError } from '../../../toolkit/public/errors.ts';
 import { errorName } from '../../../wire/errors.ts';
-import { connect } from '../../client/consume-source.ts';
-import type { Output } from '../../client/output.ts';
+import { connect } from '../../client/consume/consume-source.ts';
+import type { Output } from '../../client/output/output.ts';
 import type { Connection } from '../tool-connection.ts';
 
 export interface SubscriptionOptions extends Required<Pick<GroupOptions, 'group' | 'protocol'>> {

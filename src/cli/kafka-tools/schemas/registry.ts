@@ -2,8 +2,8 @@
 import type { RegistrySession } from '../../../toolkit/client/schemas/registry-api.ts';
 import { TestkitError } from '../../../toolkit/public/errors.ts';
 import type { SchemaType } from '../../../toolkit/public/schemas.ts';
-import { loadClientProperties } from '../../client/client-properties.ts';
-import { httpRegistry } from '../../client/http-registry.ts';
+import { loadClientProperties } from '../../client/connection/client-properties.ts';
+import { httpRegistry } from '../../client/connection/http-registry.ts';
 import { choiceOf, type Properties, refuseProperties } from '../console/properties.ts';
 import type { Connection } from '../tool-connection.ts';
 

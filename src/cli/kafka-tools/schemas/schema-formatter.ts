@@ -10,7 +10,7 @@ import { type Json, parseExactJson, printExactJson } from '../../../toolkit/json
 import { invalid } from '../../../toolkit/public/errors.ts';
 import type { SchemaType } from '../../../toolkit/public/schemas.ts';
 import { DEPTH_MAX, SchemaError, ValueError } from '../../../toolkit/schema-formats/parsed-schema.ts';
-import type { Part } from '../../client/block-printer.ts';
+import type { Part } from '../../client/consume/block-printer.ts';
 import { deserializerOf } from '../console/deserializers.ts';
 import { defaultFormatter } from '../console/formatter.ts';
 import { isOn, type Properties } from '../console/properties.ts';

@@ -1,7 +1,7 @@
 /** The page of one group. */
 import type { JSX } from 'preact';
 import { useRef, useState } from 'preact/hooks';
-import { isHealthy } from '../../client/admin/healthy-finding.ts';
+import { isHealthy } from '../../client/findings/healthy-finding.ts';
 import type { Explanation, Finding } from '../../public/explain.ts';
 import type { GroupDetails } from '../../public/groups.ts';
 import { ConfigEditor } from '../configs/config-editor.tsx';

@@ -1,5 +1,5 @@
 /** Turns the overview into the items of the picture, each with its wording. */
-import { isHealthy } from '../../client/admin/healthy-finding.ts';
+import { isHealthy } from '../../client/findings/healthy-finding.ts';
 import type { Finding } from '../../public/explain.ts';
 import type { FlowClient, FlowGroup, FlowTopic, Overview } from '../../public/overview.ts';
 import { formatCompact, plural } from '../ui/format.ts';

@@ -1,6 +1,6 @@
 /** Words the facts of broker-causes.ts. */
 import { counted, quoted } from '../../../base/phrases.ts';
-import { remedyWith } from '../../client/admin/finding-text.ts';
+import { remedyWith } from '../../client/findings/finding-text.ts';
 import type { Finding } from '../../public/explain.ts';
 import type { BrokerPause } from './broker-causes.ts';
 import type { FullDisk } from './evidence.ts';

@@ -4,7 +4,7 @@ import { suggestionOf } from '../../../base/event-text.ts';
 import { groupedBy } from '../../../base/grouped-by.ts';
 import { quoted } from '../../../base/phrases.ts';
 import { CLUSTER_RESOURCE_NAME } from '../../../security/authorization/acl-types.ts';
-import { type Remedy, remedyWith } from '../../client/admin/finding-text.ts';
+import { type Remedy, remedyWith } from '../../client/findings/finding-text.ts';
 import type { EventKind, KafkaEvent } from '../../public/events.ts';
 import type { Finding } from '../../public/explain.ts';
 import { askAll } from '../broker-insight.ts';

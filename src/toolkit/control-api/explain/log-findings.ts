@@ -5,7 +5,7 @@ import { addBounded } from '../../../apis/evidence/noted-client.ts';
 import { eventKinds } from '../../../base/event-log.ts';
 import { render, shellFor } from '../../../base/suggestion.ts';
 import { GROUP_METADATA_TOPIC } from '../../../coordinator/group/group-coordinator.ts';
-import { remedyOf, withoutCommand } from '../../client/admin/finding-text.ts';
+import { remedyOf, withoutCommand } from '../../client/findings/finding-text.ts';
 import type { FindingCause } from '../../public/explain.ts';
 import type { TestkitNode } from '../link/cluster-links.ts';
 import { inSession } from '../session.ts';

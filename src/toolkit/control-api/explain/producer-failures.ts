@@ -3,7 +3,7 @@
 import { closestName } from '../../../base/closest-name.ts';
 import { groupedBy } from '../../../base/grouped-by.ts';
 import { operand } from '../../../base/suggestion.ts';
-import { type Remedy, remedyWith } from '../../client/admin/finding-text.ts';
+import { type Remedy, remedyWith } from '../../client/findings/finding-text.ts';
 import type { KafkaEvent } from '../../public/events.ts';
 import type { Finding } from '../../public/explain.ts';
 import { deletionMs } from './empty-topics.ts';

@@ -1,7 +1,7 @@
 /** Words the facts of reading-causes.ts. A command that discards records ends the remedy, and says what it discards. */
 import { counted, quoted } from '../../../base/phrases.ts';
 import { operand } from '../../../base/suggestion.ts';
-import { type Remedy, remedyWith } from '../../client/admin/finding-text.ts';
+import { type Remedy, remedyWith } from '../../client/findings/finding-text.ts';
 import type { Finding } from '../../public/explain.ts';
 import type { OptionalCodec } from '../advice/remedies.ts';
 import type { BlockingTransaction, GroupCase, PartitionCase } from './group-case.ts';

@@ -7,7 +7,7 @@ import { isInternalTopic } from '../../../base/topic-name.ts';
 import { CLUSTER_RESOURCE_NAME } from '../../../security/authorization/acl-types.ts';
 import { type DescribedGroup, topicsOf, totalLag } from '../../client/admin/group-overviews.ts';
 import { partitionName } from '../../client/admin/phrases.ts';
-import { foldedGroupsOf } from '../../client/admin/report-lines.ts';
+import { foldedGroupsOf } from '../../client/findings/report-lines.ts';
 import type { Finding, FindingCause } from '../../public/explain.ts';
 import type { FlowGroup, FlowRead, FlowTopic, Overview } from '../../public/overview.ts';
 import { seekTime } from '../explain/attribution.ts';

@@ -2,8 +2,8 @@
 import { printable } from '../../../base/printable.ts';
 import { render } from '../../../base/suggestion.ts';
 import { CLUSTER_RESOURCE_NAME } from '../../../security/authorization/acl-types.ts';
-import { findingLines, LATE, within } from '../../client/admin/failure-findings.ts';
-import { lineOf } from '../../client/admin/finding-text.ts';
+import { findingLines, LATE, within } from '../../client/findings/failure-findings.ts';
+import { lineOf } from '../../client/findings/finding-text.ts';
 import { TestkitError } from '../../public/errors.ts';
 import type { Report, ReportOptions } from '../../public/explain.ts';
 import { readPage } from '../events/cluster-events.ts';

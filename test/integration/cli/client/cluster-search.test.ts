@@ -1,6 +1,6 @@
 import { readdirSync } from 'node:fs';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { findLocalBrokers } from '../../../../src/cli/client/local-brokers.ts';
+import { findLocalBrokers } from '../../../../src/cli/client/connection/local-brokers.ts';
 import { startProcess } from '../../../support/processes.ts';
 
 vi.mock('node:fs', async (original) => {

@@ -2,7 +2,7 @@ import kafkajs from 'kafkajs';
 import { expect, onTestFinished, test } from 'vitest';
 import { systemTimer } from '../../../../src/base/system.ts';
 import { Broker, connect } from '../../../../src/index.ts';
-import { explainedTimeout } from '../../../../src/toolkit/client/admin/failure-findings.ts';
+import { explainedTimeout } from '../../../../src/toolkit/client/findings/failure-findings.ts';
 import { TestkitError } from '../../../../src/toolkit/public/errors.ts';
 import { clientCli, outputOf } from '../../../support/clients/client-cli.ts';
 

@@ -1,6 +1,6 @@
 // The commands report what they have assumed about a time zone or a schema id.
 import { afterAll, describe, expect, test, vi } from 'vitest';
-import { timeMs } from '../../../../src/cli/client/flag-values.ts';
+import { timeMs } from '../../../../src/cli/client/flags/flag-values.ts';
 import { Broker } from '../../../../src/index.ts';
 import { parseJump } from '../../../../src/toolkit/console/records/jump.ts';
 import { clientCli, outputOf } from '../../../support/clients/client-cli.ts';

@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import { PassThrough, Readable } from 'node:stream';
 import { expect, it, onTestFinished, vi } from 'vitest';
-import { Output } from '../../../../src/cli/client/output.ts';
+import { Output } from '../../../../src/cli/client/output/output.ts';
 import { retainedBytes } from '../../../../src/toolkit/client/records/fetched-batches.ts';
 import { Producer } from '../../../../src/toolkit/client/records/producer.ts';
 import { Reader } from '../../../../src/toolkit/client/records/reader.ts';

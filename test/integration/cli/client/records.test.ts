@@ -3,7 +3,7 @@ import { Writable } from 'node:stream';
 import { afterAll, expect, test } from 'vitest';
 import { formatBinary } from '../../../../src/base/binary-formats.ts';
 import { runToCompletion } from '../../../../src/base/steps.ts';
-import { parseTemplate } from '../../../../src/cli/client/record-template.ts';
+import { parseTemplate } from '../../../../src/cli/client/consume/record-template.ts';
 import { Broker, connect } from '../../../../src/index.ts';
 import { assign } from '../../../../src/toolkit/client/consumer/assignors.ts';
 import { decodeInternalRecord } from '../../../../src/toolkit/client/schemas/internal-records.ts';

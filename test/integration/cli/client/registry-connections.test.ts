@@ -5,7 +5,7 @@ import { createServer, type ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { afterAll, expect, onTestFinished, test } from 'vitest';
-import { RESPONSE_BYTES_MAX } from '../../../../src/cli/client/http-registry.ts';
+import { RESPONSE_BYTES_MAX } from '../../../../src/cli/client/connection/http-registry.ts';
 import { maskedArguments } from '../../../../src/cli/secret-arguments.ts';
 import { Broker } from '../../../../src/index.ts';
 import { clientCli, outputOf } from '../../../support/clients/client-cli.ts';

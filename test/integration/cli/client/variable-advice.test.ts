@@ -1,9 +1,9 @@
 // A registry in a container has variables and no flags, so its connection errors must name no flag.
 import { expect, it, onTestFinished } from 'vitest';
 import { systemClock as clock, systemTimer as timer } from '../../../../src/base/system.ts';
-import { loadClientProperties } from '../../../../src/cli/client/client-properties.ts';
-import * as advice from '../../../../src/cli/client/connection-advice.ts';
-import { SocketBrokers } from '../../../../src/cli/client/socket-brokers.ts';
+import { loadClientProperties } from '../../../../src/cli/client/connection/client-properties.ts';
+import * as advice from '../../../../src/cli/client/connection/connection-advice.ts';
+import { SocketBrokers } from '../../../../src/cli/client/connection/socket-brokers.ts';
 import { Broker } from '../../../../src/index.ts';
 import { ClusterClient } from '../../../../src/toolkit/client/cluster-client.ts';
 

@@ -1,6 +1,6 @@
 import { Kafka, logLevel } from 'kafkajs';
 import { expect, it, onTestFinished, vi } from 'vitest';
-import { httpInsight } from '../../../../src/cli/client/http-insight.ts';
+import { httpInsight } from '../../../../src/cli/client/connection/http-insight.ts';
 import { Broker } from '../../../../src/index.ts';
 import { clientCli } from '../../../support/clients/client-cli.ts';
 import { temporaryFolder } from '../../../support/processes.ts';

@@ -2,8 +2,8 @@
 import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
 import { silentLogger } from '../../../../src/base/logger.ts';
 import { systemClock as clock, systemTimer as timer } from '../../../../src/base/system.ts';
-import { loadClientProperties } from '../../../../src/cli/client/client-properties.ts';
-import { SocketBrokers } from '../../../../src/cli/client/socket-brokers.ts';
+import { loadClientProperties } from '../../../../src/cli/client/connection/client-properties.ts';
+import { SocketBrokers } from '../../../../src/cli/client/connection/socket-brokers.ts';
 import { Broker } from '../../../../src/index.ts';
 import { ClusterClient } from '../../../../src/toolkit/client/cluster-client.ts';
 import { Election } from '../../../../src/toolkit/schema-registry/service/election.ts';

@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { connect as connectTls, createSecureContext } from 'node:tls';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { systemClock } from '../../../../src/base/system.ts';
-import { loadClientProperties } from '../../../../src/cli/client/client-properties.ts';
+import { loadClientProperties } from '../../../../src/cli/client/connection/client-properties.ts';
 import { Broker, connect } from '../../../../src/index.ts';
 import { httpGet } from '../../../../src/net/http-get.ts';
 import { httpPoster } from '../../../../src/net/http-post.ts';

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { splitInput } from '../../../../src/cli/client/split-input.ts';
-import { alignedLines } from '../../../../src/cli/client/table.ts';
+import { splitInput } from '../../../../src/cli/client/input/split-input.ts';
+import { alignedLines } from '../../../../src/cli/client/output/table.ts';
 import { fc } from '../../../support/seeded-check.ts';
 
 async function split(chunks: readonly string[], delimiter: string, bytesMax?: number): Promise<string[]> {

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { render } from '../../../../src/base/suggestion.ts';
-import { foldedGroupsOf, reportLinesOf } from '../../../../src/toolkit/client/admin/report-lines.ts';
+import { foldedGroupsOf, reportLinesOf } from '../../../../src/toolkit/client/findings/report-lines.ts';
 
 const note = (group, cause = 'not-committing') => ({
   group,

@@ -2,7 +2,7 @@
 // After a change to a cause, rewrite only patterns.decisions.txt, by running this file with OTTLA_RECORD=1. After a change to the
 // evidence or a pattern, first run that folder with OTTLA_RECORD=1, which takes a few minutes.
 import { expect, test } from 'vitest';
-import { isHealthy } from '../../../../../src/toolkit/client/admin/healthy-finding.ts';
+import { isHealthy } from '../../../../../src/toolkit/client/findings/healthy-finding.ts';
 import { groupFindings } from '../../../../../src/toolkit/control-api/explain/group-findings.ts';
 import { RUNS } from '../../../../compat/explain-patterns/patterns.ts';
 import { expectVerdict, labelOf } from '../../../../compat/explain-patterns/verdict.ts';

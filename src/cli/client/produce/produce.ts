@@ -1,0 +1,248 @@
+/** `ottla produce` */
+
+import { type Command, InvalidArgumentError, Option } from 'commander';
+import { BINARY_FORMATS } from '../../../base/binary-formats.ts';
+import { errorMessage } from '../../../base/error-text.ts';
+import { counted, quoted } from '../../../base/phrases.ts';
+import type { EncodedRecord } from '../../../toolkit/client/records/encoded-record.ts';
+import { InputProgress } from '../../../toolkit/client/records/failed-write.ts';
+import { Producer } from '../../../toolkit/client/records/producer.ts';
+import { afterLookups } from '../../../toolkit/client/schemas/registered-messages.ts';
+import { mayCarryId } from '../../../toolkit/client/schemas/schema-ids.ts';
+import { hasSchema } from '../../../toolkit/control-api/seeds/seed.ts';
+import { TestkitError } from '../../../toolkit/public/errors.ts';
+import type { RecordPosition } from '../../../toolkit/public/records.ts';
+import { compressionTypes } from '../../../wire/records/record-batch.ts';
+import { addExamples, addRegistryFlag, type Select } from '../client-command.ts';
+import type { Context } from '../context.ts';
+import { collectPair, INT32_MAX, oneOf, timeMs, wholeNumber } from '../flags/flag-values.ts';
+import { collectHeaderFormat } from '../flags/record-formats.ts';
+import { keySeparator, type Separator, separator } from '../flags/separators.ts';
+import { asUtf8 } from '../input/input-encoding.ts';
+import { splitInput, splitText } from '../input/split-input.ts';
+import { chunksOf, endOfInputKeys } from '../input/standard-input.ts';
+import { splitJson } from './json-input.ts';
+import { type PieceParser, parseAhead } from './parse-ahead.ts';
+import {
+  configuredPartitioner,
+  PARTITIONER_HELP,
+  partitionerOption,
+  warnOfStrayTombstones,
+} from './partitioner-choice.ts';
+import { encoderOf, type SchemaFlags, schemaIdWarner } from './produce-schemas.ts';
+import { checkedLines, expiryPreventer, expiryWarner } from './produce-warnings.ts';
+import { recordParser } from './record-input.ts';
+
+interface ProduceFlags extends SchemaFlags {
+  delimiter?: Separator;
+}
+
+interface Input {
+  /** One piece per record, in the groups in which they arrive. */
+  readonly pieces: AsyncIterable<Buffer[]> | Buffer[][];
+  /** Names the piece with this number, such as "line 3". */
+  readonly nameOf: (number: number) => string;
+}
+
+export function defineProduce(produce: Command, select: Select): void {
+  const textOnly = (option: Option) => option.conflicts('json');
+  produce
+    .argument('<topic>')
+    .argument('[values...]', 'one record each (default: one record for each line of standard input)')
+    .option('-k, --key <key>', 'the key of every record')
+    .addOption(
+      textOnly(new Option('--key-separator <text>', 'split each record into key and value at this text'))
+        .argParser(keySeparator)
+        .conflicts('key'),
+    )
+    .option('-H, --header <name=value>', 'add a header to every record; repeatable', collectPair)
+    .option(
+      '-p, --partition <number>',
+      "the partition (default: the partitioner's choice for the key, or 0)",
+      wholeNumber(0, INT32_MAX),
+    )
+    .addOption(partitionerOption().conflicts('partition'))
+    .addOption(
+      new Option('--spread', 'distribute records without a key over all partitions, round-robin').conflicts([
+        'partition',
+        'key',
+      ]),
+    )
+    .option('-z, --compression <codec>', 'none (the default), gzip, snappy, lz4 or zstd', oneOf(compressionTypes))
+    .option('--timestamp <time>', 'the time of every record, such as 2026-01-31T12:00Z, or an age such as 10m', timeMs)
+    .addOption(
+      textOnly(new Option('--tombstone', 'write a null value for --key, or for each key in the input')).conflicts(
+        'keySeparator',
+      ),
+    )
+    .addOption(textOnly(new Option('--null <text>', 'write null for a key or value that equals this text')))
+    .addOption(
+      textOnly(
+        new Option('--delimiter <text>', "split the input at this text, such as '\\0'; with '', do not split it"),
+      ).argParser(separator),
+    )
+    .option('--json', 'read records as JSON Lines or a JSON array, and print their positions as JSON Lines')
+    .option('--keep-partitions', 'with --json, write each record of "ottla consume --json" to its original partition');
+
+  defineFormats(produce);
+  produce
+    .option(
+      '--key-schema <subject|id>',
+      "encode each key, which must be JSON, with this subject's latest schema (default: the topic's mapping or subject)",
+      subjectOrId,
+    )
+    .option('--value-schema <subject|id>', 'the same for each value', subjectOrId)
+    .option(
+      '--key-message <name>',
+      "the Protobuf message of each key (default: a decoded record's own, or the schema's first)",
+    )
+    .option('--value-message <name>', 'the same for each value')
+    .option('--keep-schema-ids', "the input's schema ids are valid in this cluster's registry, so do not check them")
+    .option('--schema-id-in <place>', 'prefix (the default), header or none', oneOf(['prefix', 'header', 'none']))
+    .option('--no-topic-schema', "do not encode with the topic's mapping or subject")
+    .action((topic: string, values: string[], flags: ProduceFlags) => {
+      if (flags.keepPartitions === true && flags.json !== true) produce.error('error: --keep-partitions needs --json.');
+      if (flags.schemaIdIn === 'none' && !hasSchema(flags))
+        produce.error('error: --schema-id-in none needs --key-schema or --value-schema.');
+
+      const isOneTombstone = flags.tombstone === true && flags.key !== undefined;
+      if (isOneTombstone && values.length > 0)
+        produce.error('error: a tombstone has no value. Give either --key or a list of keys.');
+      select((context) => writeAll(context, { topic, values: isOneTombstone ? [''] : values, flags }));
+    });
+  addRegistryFlag(produce);
+
+  addExamples(
+    produce,
+    [
+      ['ottla produce greetings hello', ''],
+      [`ottla produce orders '{"total":12}' --key a --header source=test`, ''],
+      ['ottla produce prices --key apples --tombstone', ''],
+      ['ottla produce prices --key-separator : < prices.txt', ''],
+      ['ottla produce logs --spread --compression zstd < app.log', ''],
+      ['ottla produce orders --json < orders.jsonl', ''],
+      [`ottla produce orders '{"total":12}' --value-schema shop.Order`, ''],
+    ],
+    `With --json, each line is a record such as {"key":"a","value":{"total":12},"headers":{"source":"test"}}.\n\n${PARTITIONER_HELP}`,
+  );
+}
+
+function defineFormats(produce: Command): void {
+  const format = (field: string, help: string) =>
+    new Option(`--${field}-format <format>`, help).argParser(oneOf(BINARY_FORMATS)).conflicts(`${field}Schema`);
+  produce
+    .addOption(format('key', `write each key as ${BINARY_FORMATS.join(', ')}`))
+    .addOption(format('value', 'the same for each value'))
+    .option('--header-format <name=format>', 'the same for a header; repeatable', collectHeaderFormat);
+}
+
+export function subjectOrId(text: string): string | number {
+  if (text === '') throw new InvalidArgumentError('It must be the name of a subject, or the ID of a schema.');
+  return /^\d+$/.test(text) ? wholeNumber(1, INT32_MAX)(text) : text;
+}
+
+async function writeAll(
+  context: Context,
+  { topic, values, flags }: { topic: string; values: readonly string[]; flags: ProduceFlags },
+): Promise<void> {
+  const { session, output } = context;
+  const partitioner = flags.partition === undefined ? (flags.partitioner ?? configuredPartitioner(context)) : undefined;
+  const producer = new Producer(session, { ...flags, partitioner, isStreaming: true, omitsPositions: !output.isJson });
+
+  // A wrong schema, address or topic is reported before the command waits for input.
+  const encoder = await encoderOf(context, topic, flags);
+  const missing = await session.client.topic(topic, 'The other topics are').catch((error: unknown) => error);
+  await producer.prepare([{ topic, records: [] }]);
+  const { partitions } = (await producer.targets([topic]))[0]!.metadata;
+  const isNew = missing instanceof TestkitError && missing.code === 'OTTLA_NOT_FOUND';
+  if (isNew) {
+    // The name of a broker's first topic cannot be a typing error for another.
+    const { topics } = await session.client.retrying(() => session.client.metadata(null));
+    if (topics.every(({ name, isInternal }) => isInternal || name === topic))
+      output.notice(`This command has created topic ${quoted(topic)}.`);
+    else output.warn(`${missing.message} This command has created ${quoted(topic)}.`);
+  }
+  if (flags.tombstone === true) warnOfStrayTombstones(context, partitioner);
+
+  const hasValueSchema = encoder.schemaOf('value') !== undefined;
+  const parseText = recordParser(flags, hasValueSchema, (number) => input.nameOf(number));
+  const warnOfSchemaId = schemaIdWarner(context, flags);
+  // An old --timestamp may be meant to expire.
+  const checkExpiry = (isNew && flags.timestamp === undefined ? expiryPreventer : expiryWarner)(context, topic);
+  const input: Input =
+    values.length > 0
+      ? { pieces: [values.map((value) => Buffer.from(value))], nameOf: numbered('value') }
+      : await splitStandardInput(context, flags, hasValueSchema);
+  const encoded = (given: EncodedRecord, piece: Buffer, name: string): EncodedRecord | Promise<EncodedRecord> =>
+    afterLookups(() => {
+      const written = encoder.encode(given, 0, name);
+      warnOfSchemaId({ given, written, piece }, name);
+      return written;
+    });
+  const parse: PieceParser<Buffer> = (piece, number) => {
+    const given = parseText(piece, number);
+    if (given === null || !(encoder.mayAffect(given) || mayCarryId(given))) return given;
+    return encoded(given, piece, input.nameOf(number));
+  };
+
+  const progress = new InputProgress();
+  try {
+    for await (const { records, numbers } of parseAhead(input.pieces, parse, partitions.length)) {
+      if (records.length === 0) continue;
+      const nameOf = (index: number): string => input.nameOf(numbers[index]!);
+      if (flags.json === true || flags.timestamp !== undefined) await checkExpiry(records, nameOf);
+      const positions = await progress.track(numbers, () => producer.send({ topic, records, nameOf }));
+
+      if (output.isJson) await output.print(positions.map(positionLine).join(''));
+      if (values.length === 0 && context.input().isTTY !== true)
+        output.progress(`Wrote ${counted(progress.written, 'record')}`);
+    }
+  } catch (error) {
+    if (!(error instanceof TestkitError)) throw error;
+    throw progress.failure(error, {
+      nameOf: input.nameOf,
+      count: values.length || Infinity,
+      advice: adviceOn(error, flags),
+    });
+  } finally {
+    output.clearProgress();
+    if (values.length === 0) context.input().destroy();
+  }
+
+  if (!output.isJson) await output.done(null, `Wrote ${counted(progress.written, 'record')} to ${quoted(topic)}.`);
+}
+
+/** This is faster than JSON.stringify. The name of a topic needs no escapes, and has nothing that a terminal acts on. */
+function positionLine({ topic, partition, offset, timestamp }: RecordPosition): string {
+  return `{"topic":"${topic}","partition":${partition},"offset":${offset},"timestamp":${timestamp}}\n`;
+}
+
+const numbered = (unit: string) => (number: number) => `${unit} ${number}`;
+
+async function splitStandardInput(context: Context, flags: ProduceFlags, hasValueSchema: boolean): Promise<Input> {
+  const { delimiter, json, valueFormat } = flags;
+  const isText = (delimiter !== '' && !Buffer.isBuffer(delimiter)) || hasValueSchema || valueFormat !== undefined;
+  const remedy = "Save it as UTF-8, or write it unchanged as one record with --delimiter ''.";
+  const bytes = isText ? asUtf8(readInput(context), remedy) : readInput(context);
+  const split = isText ? splitText : splitInput;
+  if (delimiter !== undefined) return { pieces: split(bytes, Buffer.from(delimiter)), nameOf: numbered('record') };
+  if (json !== true) return { pieces: checkedLines(context, bytes), nameOf: numbered('line') };
+  const { pieces, isArray } = await splitJson(bytes);
+  return { pieces, nameOf: isArray ? (number) => `records[${number - 1}]` : numbered('line') };
+}
+
+async function* readInput({ input, output }: Context): AsyncGenerator<Buffer> {
+  const stdin = input();
+  if (stdin.isTTY === true) output.hint(`Type one record per line. Press ${endOfInputKeys()} to finish.`);
+  try {
+    yield* chunksOf(stdin);
+  } catch (cause) {
+    throw new TestkitError('OTTLA_INVALID_ARGUMENT', `Cannot read standard input: ${errorMessage(cause)}.`, { cause });
+  }
+}
+
+function adviceOn({ code, kafkaError }: TestkitError, { keepPartitions, partition }: ProduceFlags): string[] {
+  const lacksPartition = code === 'OTTLA_INVALID_ARGUMENT' && kafkaError === 'UNKNOWN_TOPIC_OR_PARTITION';
+  if (!lacksPartition || keepPartitions !== true || partition !== undefined) return [];
+  return ['Create the topic with enough partitions, or leave out --keep-partitions.'];
+}
