@@ -3,7 +3,6 @@
  * function call. Otherwise it is a Produce request, which the leader authorizes for this broker's principal.
  */
 import type { Clock } from '../base/clock.ts';
-import { groupedBy } from '../base/grouped-by.ts';
 import type { Uuid } from '../base/uuid.ts';
 import type { HostedPartitions } from '../replication/hosted-partitions.ts';
 import { type ErrorName, errorName } from '../wire/errors.ts';
@@ -67,7 +66,7 @@ export class BrokerProducer {
   async #send(brokerId: number, batches: readonly OwnBatch[]): Promise<(batch: OwnBatch) => ProduceOutcome> {
     const client = this.#options.peers.clientOf(brokerId, 'dead-letters');
     if (client === null) return () => NO_RESPONSE;
-    const topicData = [...groupedBy(batches, ({ topicId }) => topicId)].map(([topicId, ofTopic]) => ({
+    const topicData = [...Map.groupBy(batches, ({ topicId }) => topicId)].map(([topicId, ofTopic]) => ({
       topicId,
       partitionData: ofTopic.map(({ partition, records }) => ({ index: partition, records })),
     }));

@@ -3,7 +3,6 @@
  * a partition's leader may know it later than the broker that directs a client there.
  */
 import type { Timer } from '../base/clock.ts';
-import { groupedBy } from '../base/grouped-by.ts';
 import { sleep } from '../base/sleep.ts';
 import type { TopicImage } from '../metadata/metadata-image.ts';
 import { type ErrorName, errorName } from '../wire/errors.ts';
@@ -32,7 +31,7 @@ export class NewLeaders {
 
   /** Starts checking the leaders of a topic that was just created. */
   topicCreated({ name, partitions }: TopicImage): void {
-    const byLeader = groupedBy([...partitions.keys()], (index) => partitions.get(index)!.leader);
+    const byLeader = Map.groupBy([...partitions.keys()], (index) => partitions.get(index)!.leader);
     byLeader.delete(this.#options.brokerId);
     if (byLeader.size === 0) return;
     const wait = this.#wait(name, byLeader).then(() => {

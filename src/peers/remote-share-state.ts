@@ -3,7 +3,6 @@
  * one kind of operation for one group, and names each partition once. Waiting writes of the same share partition are
  * therefore merged into one, so that the acknowledgements of many consumers share a round trip.
  */
-import { groupedBy } from '../base/grouped-by.ts';
 import type { Uuid } from '../base/uuid.ts';
 import {
   failure,
@@ -68,7 +67,7 @@ export class RemoteShareState {
     const client = this.#peers.clientOf(brokerId, 'share-state');
     if (client === null) return () => NO_RESPONSE;
     const results = new Map<string, OperationResult>();
-    const requests = groupedBy(operations, ({ kind, key }) => `${kind} ${key.groupId}`);
+    const requests = Map.groupBy(operations, ({ kind, key }) => `${kind} ${key.groupId}`);
     await Promise.all(
       [...requests.values()].map(async (ofRequest) => {
         const { kind, key } = ofRequest[0]!;
@@ -109,9 +108,9 @@ async function exchange(
     fieldsOf: (same: SamePartition<Kind>) => Fields,
   ) => ({
     groupId,
-    topics: [...groupedBy(operations, ({ key }) => key.topicId)].map(([topicId, ofTopic]) => ({
+    topics: [...Map.groupBy(operations, ({ key }) => key.topicId)].map(([topicId, ofTopic]) => ({
       topicId,
-      partitions: [...groupedBy(ofTopic, ({ key }) => key.partition)].map(([partition, same]) => ({
+      partitions: [...Map.groupBy(ofTopic, ({ key }) => key.partition)].map(([partition, same]) => ({
         partition,
         // The cast is safe because all operations of a request have the same kind, and no group is empty.
         ...fieldsOf(same as unknown as SamePartition<Kind>),

@@ -4,7 +4,6 @@
  */
 import type { Clock, Timer, TimerHandle } from '../base/clock.ts';
 import type { BrokerEpoch, LeaderEpoch } from '../base/flavor.ts';
-import { groupedBy } from '../base/grouped-by.ts';
 import type { Logger } from '../base/logger.ts';
 import { ottla, render } from '../base/suggestion.ts';
 import type { Uuid } from '../base/uuid.ts';
@@ -240,7 +239,7 @@ export class UncleanRecovery {
       }
     }
 
-    for (const group of groupedBy(blocked, ({ waitingFor }) => waitingFor).values()) this.#warn(group);
+    for (const group of Map.groupBy(blocked, ({ waitingFor }) => waitingFor).values()) this.#warn(group);
     const message = isAnyUnreadable
       ? 'elected leaders although this controller could not query every replica on the inter-broker listener'
       : 'elected leaders by comparing the logs of their replicas';

@@ -1,7 +1,6 @@
 /** Finds the deliverable batches in a read of the log, and cuts out the acquired ones. Only batch headers are parsed. */
 
 import { type BufferPool, POOLED_SIZE_MIN } from '../base/buffer-pool.ts';
-import { groupedBy } from '../base/grouped-by.ts';
 import type { LogRead } from '../log/log-types.ts';
 import type { AbortedTransaction } from '../replication/replica-log.ts';
 import * as batch from '../wire/records/record-batch.ts';
@@ -24,7 +23,7 @@ export interface RecordsExcerpt extends LogExcerpt {
 /** As in Kafka, transaction markers are delivered. The client acknowledges each one as a gap. */
 export function excerptOf(read: LogRead, aborted: readonly AbortedTransaction[]): RecordsExcerpt {
   const { records, fetchOffset, nextOffset } = read;
-  const abortedByProducer = groupedBy(aborted, ({ producerId }) => producerId);
+  const abortedByProducer = Map.groupBy(aborted, ({ producerId }) => producerId);
   const batches: (OffsetRange & ByteRange)[] = [];
   let largestBatchSize = 0;
   let offsetCount = 0;

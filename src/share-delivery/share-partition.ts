@@ -10,7 +10,6 @@
 
 import type { TimerHandle } from '../base/clock.ts';
 import type { LeaderEpoch, Offset } from '../base/flavor.ts';
-import { groupedBy } from '../base/grouped-by.ts';
 import type { Partition } from '../replication/partition.ts';
 import type { Acknowledgement, ShareFailure } from './acknowledgements.ts';
 import type { Choice } from './acquisition.ts';
@@ -356,7 +355,7 @@ export class SharePartition {
     const rules = this.#rules();
     const expired = this.#records?.release(({ deadlineMs }) => deadlineMs <= nowMs, rules) ?? [];
     for (const run of expired) this.#owner.counters.lockTimeouts += sizeOf(run);
-    for (const runs of groupedBy(expired, ({ lock }) => `${lock!.durationMs} ${lock!.memberId}`).values()) {
+    for (const runs of Map.groupBy(expired, ({ lock }) => `${lock!.durationMs} ${lock!.memberId}`).values()) {
       events.report(lockExpired(this.name, runs));
     }
     if (nowMs >= this.#lastUsedMs + IDLE_MS_MAX) {

@@ -2,7 +2,6 @@
  * The members of share groups. They accept, release, reject and renew records, stall until their locks expire, and
  * either leave or vanish. They report what they receive to share-watch.ts.
  */
-import { groupedBy } from '../../src/base/grouped-by.ts';
 import { ACKNOWLEDGE_TYPES, type AcknowledgeType } from '../../src/share-delivery/acknowledgements.ts';
 import { CLOSE_EPOCH, OPEN_EPOCH } from '../../src/share-delivery/share-sessions.ts';
 import { type ErrorName, errorName } from '../../src/wire/errors.ts';
@@ -263,7 +262,7 @@ class ShareMember {
 
   #requestOf(session: Session, fetched: readonly number[], acknowledgements: readonly Acknowledgement[]) {
     const sorted = acknowledgements.toSorted((one, other) => one.lock.offset - other.lock.offset);
-    const byPartition = groupedBy(sorted, ({ lock }) => lock.partition);
+    const byPartition = Map.groupBy(sorted, ({ lock }) => lock.partition);
     const partitions = [...new Set([...fetched, ...byPartition.keys()])].map((partitionIndex) => ({
       partitionIndex,
       acknowledgementBatches: (byPartition.get(partitionIndex) ?? []).map(({ lock: { offset }, type }) => ({

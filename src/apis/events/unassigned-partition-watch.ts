@@ -7,7 +7,6 @@
 import type { Clock, Timer, TimerHandle } from '../../base/clock.ts';
 import type { BrokerEvent, EventSink } from '../../base/event-log.ts';
 import { groupName, plain, text, topicName } from '../../base/event-text.ts';
-import { groupedBy } from '../../base/grouped-by.ts';
 import { counted } from '../../base/phrases.ts';
 import type { SliceBudget } from '../../base/steps.ts';
 import { isInternalTopic } from '../../base/topic-name.ts';
@@ -69,7 +68,7 @@ export class UnassignedPartitionWatch {
     if (added.some(({ topic }) => topic.name === GROUP_METADATA_TOPIC)) return;
     if (!this.#dependencies.image().topicsByName.has(GROUP_METADATA_TOPIC)) return;
     const changedMs = this.#dependencies.clock.nowMs();
-    for (const [name, ofTopic] of groupedBy(added, ({ topic }) => topic.name)) {
+    for (const [name, ofTopic] of Map.groupBy(added, ({ topic }) => topic.name)) {
       if (isInternalTopic(name)) continue;
       const firstLatestPartition = ofTopic.reduce((first, { partition }) => Math.min(first, partition), Infinity);
       const firstNewPartition = Math.min(firstLatestPartition, this.#byTopic.get(name)?.firstNewPartition ?? Infinity);

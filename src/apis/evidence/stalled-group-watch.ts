@@ -3,7 +3,6 @@
  * whose consumers keep up does not load the control API.
  */
 import type { Clock, Timer, TimerHandle } from '../../base/clock.ts';
-import { groupedBy } from '../../base/grouped-by.ts';
 import type { PartitionLookup } from '../../replication/partition-lookup.ts';
 import type { FetchNotes } from './fetch-notes.ts';
 import type { Claim, GroupNotes, MemberNote } from './group-notes.ts';
@@ -47,7 +46,7 @@ export class StalledGroupWatch {
     const { clock, groups, fetches, examine } = this.#dependencies;
     const nowMs = clock.nowMs();
     const recent = [...groups.members.values()].filter(({ lastMs }) => nowMs - lastMs < WATCH_MS);
-    const claims = groupedBy(groups.claims.values(), ({ group }) => group);
+    const claims = Map.groupBy(groups.claims.values(), ({ group }) => group);
     const skipped = new Set(
       fetches.reads.flatMap((read) =>
         nowMs - Math.max(read.latestMs, read.outOfRangeMs) < WATCH_MS ? read.topicId : [],
@@ -55,7 +54,7 @@ export class StalledGroupWatch {
     );
     const earlier = this.#stalls;
     this.#stalls = new Map();
-    for (const [id, members] of groupedBy(recent, ({ group }) => group)) {
+    for (const [id, members] of Map.groupBy(recent, ({ group }) => group)) {
       const own = claims.get(id) ?? [];
       if (!own.some(({ topicId }) => skipped.has(topicId)) && this.#isProgressing(members, own, nowMs)) continue;
       const known = earlier.get(id);
@@ -79,7 +78,7 @@ export class StalledGroupWatch {
     const held = new Set(members.flatMap(({ heldTopics }) => heldTopics));
     if (brokers.size > 1 || members.some(({ topics }) => topics?.some((topic) => !held.has(topic)))) return false;
     let hasRecords = false;
-    for (const all of groupedBy(claims, ({ topicId, partition }) => `${topicId} ${partition}`).values()) {
+    for (const all of Map.groupBy(claims, ({ topicId, partition }) => `${topicId} ${partition}`).values()) {
       const claim = all.reduce((a, b) => (a.lastMs > b.lastMs ? a : b));
       const found = partitions.find(topicsById.get(claim.topicId)?.name ?? '', claim.partition);
       if (typeof found === 'string') continue;

@@ -1,6 +1,5 @@
 /** What ShareFetch and ShareAcknowledge have in common: the checks of a request, and its acknowledgements. */
 
-import { groupedBy } from '../../base/grouped-by.ts';
 import type { Uuid } from '../../base/uuid.ts';
 import { hasShareGroups } from '../../metadata/features.ts';
 import {
@@ -129,6 +128,6 @@ export function byTopic<Item extends PartitionId, Partition>(
   items: Iterable<Item>,
   responseOf: (item: Item) => Partition,
 ): { topicId: Uuid; partitions: Partition[] }[] {
-  const topics = groupedBy(items, ({ topicId }) => topicId);
+  const topics = Map.groupBy(items, ({ topicId }) => topicId);
   return Array.from(topics, ([topicId, partitions]) => ({ topicId, partitions: partitions.map(responseOf) }));
 }

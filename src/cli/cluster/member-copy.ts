@@ -7,7 +7,6 @@
 
 import type { ChildProcess } from 'node:child_process';
 import { errorMessage } from '../../base/error-text.ts';
-import { groupedBy } from '../../base/grouped-by.ts';
 import type { LogBoundary } from '../../base/log-boundaries.ts';
 import type { ClientSession } from '../../toolkit/client/client-session.ts';
 import { loadedBoundaries, type ShareBoundaries } from '../../toolkit/control-api/boundaries.ts';
@@ -64,7 +63,7 @@ export function copyToMembers(
         }
       }
       await shareBoundaries(loaded);
-      const byLeader = [...groupedBy(logs, ({ leader }) => leader)];
+      const byLeader = [...Map.groupBy(logs, ({ leader }) => leader)];
       await Promise.all(byLeader.map(([nodeId, partitions]) => requestCopy(nodeId, processOf(nodeId), { partitions })));
     },
   });

@@ -1,7 +1,6 @@
 /** `kafka-acls`, which lists, adds and removes ACLs. */
 
 import { createInterface } from 'node:readline';
-import { groupedBy } from '../../base/grouped-by.ts';
 import { printable } from '../../base/printable.ts';
 import { ANY, matchesFilter, PATTERN_TYPES } from '../../metadata/acl-binding.ts';
 import { RESOURCE_TYPE_CODES } from '../../security/authorization/acl-types.ts';
@@ -97,7 +96,7 @@ async function list(context: ToolContext): Promise<void> {
   const stored = await listAcls((await context.connect()).session, {});
   const acls = stored.filter((acl) => patterns.length === 0 || patterns.some((pattern) => selects(pattern, acl)));
   const print = async (shown: Acl[]): Promise<void> => {
-    for (const [pattern, entries] of groupedBy(shown, patternText)) {
+    for (const [pattern, entries] of Map.groupBy(shown, patternText)) {
       await context.output.print(`Current ACLs for resource \`${pattern}\`:\n${entryLines(entries)}\n`);
     }
   };
@@ -121,7 +120,7 @@ async function add({ options, output, connect }: ToolContext): Promise<void> {
   const stored = await listAcls(session, {});
   const isNew = (acl: Acl): boolean => !stored.some((each) => isSameEntry(acl, each) && selects(acl, each));
   await addAcls(session, wanted.filter(isNew));
-  for (const [pattern, acls] of groupedBy(wanted, patternText)) {
+  for (const [pattern, acls] of Map.groupBy(wanted, patternText)) {
     await output.lines(acls.filter((acl) => !isNew(acl)).map((acl) => `Acl ${aclText(acl)} already exists.`));
     const added = acls.filter(isNew);
     if (added.length > 0) await output.print(`Adding ACLs for resource \`${pattern}\`: \n ${entryLines(added)}\n`);

@@ -1,5 +1,4 @@
 /** The keys with which a listener accepts tickets. The keytab is read again while the broker runs, so keys can be rotated. */
-import { groupedBy } from '../../base/grouped-by.ts';
 import { ConfigError } from '../../config/config-key.ts';
 import { loggedName } from '../sasl/sasl-error.ts';
 import { typeName } from './encryption.ts';
@@ -87,7 +86,7 @@ export class ServiceKeys {
       const { entries, unsupportedTypes } = parseKeytab(file);
       const permitted = entries.filter(({ type }) => conf.permittedTypes.includes(type));
       const own = permitted.filter((entry) => this.#isOwn(entry.principal));
-      if (own.length > 0) return groupedBy(own, (entry) => principalText(entry.principal));
+      if (own.length > 0) return Map.groupBy(own, (entry) => principalText(entry.principal));
       const found = [
         ...(permitted.length > 0
           ? [`keys for ${listed(permitted.map((entry) => principalText(entry.principal)))}`]

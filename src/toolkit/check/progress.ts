@@ -1,5 +1,4 @@
 /** How far the service has got with its input at one moment. */
-import { groupedBy } from '../../base/grouped-by.ts';
 import { partitionName } from '../client/admin/phrases.ts';
 import type { Case } from '../client/delivery/ledger.ts';
 import type { GroupDetails, GroupPartition } from '../public/groups.ts';
@@ -48,7 +47,7 @@ export class Progress {
     this.committed = committedOffsets(delivery, groups);
     this.detours = groups.flatMap(({ partitions }) => partitions).filter(({ topic }) => !named.includes(topic));
     this.cases = cases;
-    this.byPartition = [...groupedBy(cases, ({ input }) => partitionName(input)).values()];
+    this.byPartition = [...Map.groupBy(cases, ({ input }) => partitionName(input)).values()];
     this.promiseOf = promiseOf;
   }
 

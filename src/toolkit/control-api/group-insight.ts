@@ -1,7 +1,6 @@
 /** What the brokers know about a group beyond the Kafka protocol. A wait for lag relies on it. */
 import { FetchNotes } from '../../apis/evidence/fetch-notes.ts';
 import { GroupNotes } from '../../apis/evidence/group-notes.ts';
-import { groupedBy } from '../../base/grouped-by.ts';
 import type { TopicPartition } from '../../base/topic-partition.ts';
 import { configResourceType } from '../../config/config-resource.ts';
 import type { GroupTopics } from '../../coordinator/group/former-topics.ts';
@@ -64,7 +63,7 @@ const groupClaims: NodeOperation<string, Use[]> = {
 const claimedReads: NodeOperation<readonly Use[], (Use & { readonly isReadCommitted: boolean })[]> = {
   name: 'groups.claimedReads',
   run(node, claims) {
-    const byKey = groupedBy(claims, ({ key }) => key);
+    const byKey = Map.groupBy(claims, ({ key }) => key);
     const { topicsById } = node.image();
     return node.lasting(FetchNotes).reads.flatMap(({ client, topicId, partition, firstMs, fate, isReadCommitted }) => {
       const key = `${topicsById.get(topicId)?.name} ${partition} ${client.clientId}`;
@@ -100,7 +99,7 @@ export function groupInsight({
     async selfAssigned(ids) {
       // An earlier coordinator keeps the lookups that were made with it.
       const partitions = (await askAll(selfAssigned, ids)).flatMap((each) => each ?? []);
-      return groupedBy(partitions, ({ group }) => group);
+      return Map.groupBy(partitions, ({ group }) => group);
     },
 
     async readsUncommitted({ id, type }) {

@@ -4,7 +4,6 @@
  */
 import { FetchNotes } from '../../apis/evidence/fetch-notes.ts';
 import { GroupNotes } from '../../apis/evidence/group-notes.ts';
-import { groupedBy } from '../../base/grouped-by.ts';
 import { partitionName } from '../client/admin/phrases.ts';
 import type { GroupStarts } from '../client/broker-insight.ts';
 import type { NodeCalls } from './group-insight.ts';
@@ -60,8 +59,8 @@ export async function groupStarts({ askAll }: Pick<NodeCalls, 'askAll'>, ids: re
   const brokers = (await askAll(readStarts, null)).flatMap((each) => each ?? []);
   const keyOf = ({ name, clientId }: Reader): string => `${name} ${clientId}`;
   const lookups = brokers.flatMap((each) => each.lookups).sort((a, b) => a.timesMs[1] - b.timesMs[1]);
-  const lookupsByReader = groupedBy(lookups, keyOf);
-  const fetchesByReader = groupedBy(
+  const lookupsByReader = Map.groupBy(lookups, keyOf);
+  const fetchesByReader = Map.groupBy(
     brokers.flatMap((each) => each.fetches).sort((a, b) => a.timeMs - b.timeMs),
     keyOf,
   );

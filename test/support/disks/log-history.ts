@@ -1,6 +1,5 @@
 // Records what was appended to a log, and checks the invariants that the log must satisfy after any crash.
 import { expect } from 'vitest';
-import { groupedBy } from '../../../src/base/grouped-by.ts';
 import type { PartitionLog } from '../../../src/log/partition-log.ts';
 import { buildEndTransactionBatch } from '../../../src/wire/records/control-batch.ts';
 import { append, batchOf, NOW_MS, readAll, retry } from './logs.ts';
@@ -187,7 +186,7 @@ export class LogHistory {
         Math.max(leaderEpoch, log.latestEpoch),
       );
 
-    for (const [producerId, batches] of groupedBy(idempotent, (batch) => batch.producerId)) {
+    for (const [producerId, batches] of Map.groupBy(idempotent, (batch) => batch.producerId)) {
       for (const batch of batches.slice(-5)) {
         const { baseSequence, firstOffset } = batch;
         expect(await send(batch, baseSequence), `${what}: retry of ${producerId}/${baseSequence}`).toMatchObject({

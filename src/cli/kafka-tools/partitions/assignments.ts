@@ -1,6 +1,5 @@
 /** Reads the replicas that partitions have, and proposes new ones. */
 
-import { groupedBy } from '../../../base/grouped-by.ts';
 import { placeReplicas } from '../../../controller/replica-placement.ts';
 import { partitionName } from '../../../toolkit/client/admin/phrases.ts';
 import type { ClientSession } from '../../../toolkit/client/client-session.ts';
@@ -62,7 +61,7 @@ export async function proposeAssignments(
   if (new Set(brokers.map(({ rack }) => rack === null)).size > 1) {
     throw new ToolError('Only some of the brokers have a rack. Set broker.rack on all, or add --disable-rack-aware.');
   }
-  return [...groupedBy(current, ({ topic }) => topic)].flatMap(([topic, group]) => {
+  return [...Map.groupBy(current, ({ topic }) => topic)].flatMap(([topic, group]) => {
     const replicationFactor = group[0]!.replicas.length;
     const start = random.nextInt(2 ** 30);
     const placed = placeReplicas(brokers, { topicName: topic, partitionCount: group.length, replicationFactor, start });

@@ -1,5 +1,4 @@
 /** The requests with which the controller moves replicas and elects leaders. */
-import { groupedBy } from '../../../base/grouped-by.ts';
 import {
   CONTROLLER_WAIT_MS,
   LIST_REASSIGNMENTS,
@@ -54,7 +53,7 @@ export function alterReassignments(
   targets: readonly (Partition & { readonly replicas: readonly number[] | null })[],
   { allowReplicationFactorChange = true } = {},
 ): Promise<PartitionResult[]> {
-  const topics = [...groupedBy(targets, ({ topic }) => topic)].map(([name, group]) => ({
+  const topics = [...Map.groupBy(targets, ({ topic }) => topic)].map(([name, group]) => ({
     name,
     partitions: group.map(({ partition, replicas }) => ({ partitionIndex: partition, replicas })),
   }));

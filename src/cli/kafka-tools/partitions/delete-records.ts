@@ -1,6 +1,5 @@
 /** `kafka-delete-records`, which reports each partition's result, and exits with 0 even if the broker refuses. */
 
-import { groupedBy } from '../../../base/grouped-by.ts';
 import type { PartitionOffset } from '../../../toolkit/client/admin/committed-offsets.ts';
 import { locate } from '../../../toolkit/client/admin/log-offsets.ts';
 import { partitionName } from '../../../toolkit/client/admin/phrases.ts';
@@ -96,14 +95,14 @@ async function deleteRecords(
   );
   const leaders = new Map(located.map((each) => [partitionName(each), each.leader]));
 
-  const requests = [...groupedBy(targets, (each) => leaders.get(partitionName(each)))].map(async ([leader, led]) => {
+  const requests = [...Map.groupBy(targets, (each) => leaders.get(partitionName(each)))].map(async ([leader, led]) => {
     if (typeof leader !== 'number') {
       const missing = leader === null ? 'LEADER_NOT_AVAILABLE' : 'UNKNOWN_TOPIC_OR_PARTITION';
       for (const each of led)
         fail(partitionName(each), hiddenTopics.includes(each.topic) ? 'TOPIC_AUTHORIZATION_FAILED' : missing);
       return;
     }
-    const topics = [...groupedBy(led, ({ topic }) => topic)].map(([name, ofTopic]) => ({
+    const topics = [...Map.groupBy(led, ({ topic }) => topic)].map(([name, ofTopic]) => ({
       name,
       partitions: ofTopic.map(({ partition, offset }) => ({ partitionIndex: partition, offset })),
     }));

@@ -1,7 +1,6 @@
 /** The part of `kafka-reassign-partitions` that moves replicas between the log directories of a broker. */
 
 import { pause } from '../../../base/abortable-waits.ts';
-import { groupedBy } from '../../../base/grouped-by.ts';
 import { partitionName } from '../../../toolkit/client/admin/phrases.ts';
 import type { ClusterClient } from '../../../toolkit/client/cluster-client.ts';
 import { assertSuccess } from '../../../toolkit/client/request-errors.ts';
@@ -45,7 +44,7 @@ export async function locate(
   replicas: readonly Replica[],
 ): Promise<(replica: Replica) => Location> {
   const locations = new Map<string, Location>();
-  for (const [broker, own] of groupedBy(replicas, ({ broker }) => broker)) {
+  for (const [broker, own] of Map.groupBy(replicas, ({ broker }) => broker)) {
     const results = await client.retrying(async () => {
       if (!(await client.metadata([])).brokers.some(({ nodeId }) => nodeId === broker)) return [];
       const exchange = { request: describeLogDirsRequest, response: describeLogDirsResponse };
@@ -89,7 +88,7 @@ export async function* startMoves(
   const deadlineMs = clock.monotonicMs() + timeoutMs;
   for (let pending = moves; ; await pause(client.waits, RETRY_MS)) {
     const started = new Set<string>();
-    for (const [broker, own] of groupedBy(pending, ({ broker }) => broker)) {
+    for (const [broker, own] of Map.groupBy(pending, ({ broker }) => broker)) {
       for (const name of await requestMoves(client, broker, own)) started.add(name);
     }
     for (const move of pending.filter((each) => started.has(replicaName(each)))) {
@@ -107,7 +106,7 @@ export async function* startMoves(
 
 /** Returns the names of the replicas whose moves have started. */
 async function requestMoves(client: ClusterClient, broker: number, moves: readonly Move[]): Promise<string[]> {
-  const dirs = [...groupedBy(moves, ({ path }) => path)].map(([path, group]) => ({
+  const dirs = [...Map.groupBy(moves, ({ path }) => path)].map(([path, group]) => ({
     path,
     topics: idsByTopic(group).map(({ topic, partitions }) => ({ name: topic, partitions })),
   }));

@@ -1,5 +1,4 @@
 /** Sorts and groups partitions as Kafka's tools and requests do. */
-import { groupedBy } from '../../../base/grouped-by.ts';
 
 export interface Partition {
   readonly topic: string;
@@ -11,7 +10,7 @@ export function sorted<Item extends Partition>(items: readonly Item[]): Item[] {
 }
 
 export function idsByTopic(items: readonly Partition[]): { topic: string; partitions: number[] }[] {
-  return [...groupedBy(items, ({ topic }) => topic)].map(([topic, group]) => ({
+  return [...Map.groupBy(items, ({ topic }) => topic)].map(([topic, group]) => ({
     topic,
     partitions: group.map(({ partition }) => partition),
   }));

@@ -1,5 +1,4 @@
 /** Sets and clears the replication throttles of `kafka-reassign-partitions`. */
-import { groupedBy } from '../../../base/grouped-by.ts';
 import { inHashOrder } from '../../../base/java-hash.ts';
 import type { ClientSession } from '../../../toolkit/client/client-session.ts';
 import { alterResource } from '../configs/resources.ts';
@@ -24,7 +23,7 @@ export async function throttleTransfers(
   transfers: readonly Transfer[],
   rate: string,
 ): Promise<void> {
-  for (const [name, group] of groupedBy(transfers, ({ topic }) => topic)) {
+  for (const [name, group] of Map.groupBy(transfers, ({ topic }) => topic)) {
     const configs = (['sources', 'destinations'] as const).map((side): [string, string] => {
       const replicas = group.flatMap((each) => each[side].map((broker) => `${each.partition}:${broker}`));
       return [REPLICA_LISTS[side], replicas.sort().join(',')];

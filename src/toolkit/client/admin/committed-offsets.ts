@@ -1,5 +1,4 @@
 /** Reads and writes the committed offsets of a group. */
-import { groupedBy } from '../../../base/grouped-by.ts';
 import { clampLong } from '../../../base/long.ts';
 import { quoted } from '../../../base/phrases.ts';
 import type { TopicPartition } from '../../../base/topic-partition.ts';
@@ -83,7 +82,7 @@ export async function commitOffsets(
   { client, id, coordinator }: GroupAddress,
   offsets: readonly (PartitionOffset & { readonly metadata?: string })[],
 ): Promise<void> {
-  const topics = [...groupedBy(offsets, ({ topic }) => topic)].map(([name, ofTopic]) => ({
+  const topics = [...Map.groupBy(offsets, ({ topic }) => topic)].map(([name, ofTopic]) => ({
     name,
     partitions: ofTopic.map(({ partition, offset, metadata = '' }) => ({
       partitionIndex: partition,

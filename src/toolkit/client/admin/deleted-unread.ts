@@ -3,7 +3,6 @@
  * records that a reset removed, but counts a deleted transaction marker. Once the group has committed later offsets, it
  * needs an `offset-out-of-range` event with the client ID of a current member.
  */
-import { groupedBy } from '../../../base/grouped-by.ts';
 import { counted, quoted } from '../../../base/phrases.ts';
 import type { ClientSession } from '../client-session.ts';
 import type { GroupLag } from './lag.ts';
@@ -22,7 +21,7 @@ export async function warnOfDeletedUnread(
   // A member that has continued after the deleted records has also committed past them.
   const skips = await insight?.home?.skippedOffsets(group.members.map(({ clientId }) => clientId));
   const places: string[] = [];
-  for (const [topic, ofTopic] of groupedBy(trimmed, (each) => each.topic)) {
+  for (const [topic, ofTopic] of Map.groupBy(trimmed, (each) => each.topic)) {
     let resetOffsets: ReadonlyMap<number, number> | undefined;
     for (const { partition, committedOffset, startOffset } of ofTopic) {
       const name = partitionName({ topic, partition });

@@ -2,7 +2,6 @@
  * Lists all groups with their members, topics and lag. It describes many groups per request, and reads the offsets of each
  * partition once, however many groups consume it.
  */
-import { groupedBy } from '../../../base/grouped-by.ts';
 import { mapInSteps, runTimeSliced } from '../../../base/steps.ts';
 import { timeSlices } from '../../../base/time-slices.ts';
 import type { TopicPartition } from '../../../base/topic-partition.ts';
@@ -64,7 +63,7 @@ export function groupOverviews(session: ClientSession): Promise<GroupOverview[]>
     const groups: DescribedGroup[] = [];
     // The offsets are read before the ends of the logs, so that the lag is never too low.
     for (const { coordinator, summaries } of batchesByCoordinator(listed)) {
-      const byAccess = groupedBy(summaries, ({ id }) => !client.isDenied('DESCRIBE', 'GROUP', id));
+      const byAccess = Map.groupBy(summaries, ({ id }) => !client.isDenied('DESCRIBE', 'GROUP', id));
       for (const summary of byAccess.get(false) ?? [])
         groups.push({ summary, membership: undefined, offsets: undefined });
       if (byAccess.has(true)) groups.push(...(await describeAll(client, coordinator, byAccess.get(true)!)));
@@ -90,15 +89,15 @@ export async function describeAll(
   overviews?: ReadonlyMap<string, GroupOverview>,
 ): Promise<DescribedGroup[]> {
   const memberships = new Map<string, Membership>();
-  for (const [type, ofType] of groupedBy(summaries, (summary) => summary.type)) {
+  for (const [type, ofType] of Map.groupBy(summaries, (summary) => summary.type)) {
     const described = await DESCRIBERS.get(type)?.({ client, coordinator, ids: ofType.map(({ id }) => id) });
     for (const membership of described ?? []) memberships.set(membership.id, membership);
   }
   const offsets = new Map<string, DescribedGroup['offsets']>();
-  for (const [isShare, ofKind] of groupedBy(summaries, ({ type }) => type === 'share')) {
+  for (const [isShare, ofKind] of Map.groupBy(summaries, ({ type }) => type === 'share')) {
     const batch = { client, coordinator, ids: ofKind.map(({ id }) => id) };
     for (const [id, progress] of await (isShare ? shareProgressOfAll(batch) : committedOffsetsOfAll(batch))) {
-      const byTopic = [...groupedBy<Progress, string>(progress, ({ topic }) => topic)];
+      const byTopic = [...Map.groupBy<string, Progress>(progress, ({ topic }) => topic)];
       offsets.set(
         id,
         new Map(byTopic.map(([topic, all]) => [topic, new Map(all.map((each) => [each.partition, each]))])),
@@ -146,7 +145,7 @@ export function logsByTopic(
     const range = ranges.get(partitionName(each));
     return { ...each, range, positions: new Set(), caughtUpOffset: range?.endOffset ?? 0 };
   });
-  return groupedBy(logs, ({ topic }) => topic);
+  return Map.groupBy(logs, ({ topic }) => topic);
 }
 
 export async function findCaughtUpOffsets(

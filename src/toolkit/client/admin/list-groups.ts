@@ -1,6 +1,5 @@
 /** Lists the groups of all coordinators. Unlike FindCoordinator, ListGroups never creates `__consumer_offsets`. */
 
-import { groupedBy } from '../../../base/grouped-by.ts';
 import { listGroupsRequest, listGroupsResponse } from '../../../wire/schema/list-groups.ts';
 import type { GroupSummary } from '../../public/groups.ts';
 import { inBatches } from '../batches.ts';
@@ -49,6 +48,6 @@ export interface ListedBatch {
 }
 
 export function* batchesByCoordinator(listed: readonly ListedGroup[]): Generator<ListedBatch> {
-  for (const [coordinator, ofBroker] of groupedBy(listed, (each) => each.coordinator))
+  for (const [coordinator, ofBroker] of Map.groupBy(listed, (each) => each.coordinator))
     for (const summaries of inBatches(ofBroker.map(({ summary }) => summary))) yield { coordinator, summaries };
 }

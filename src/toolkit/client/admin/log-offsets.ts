@@ -1,5 +1,4 @@
 /** Looks up the offsets of many partitions, with one ListOffsets request per leader. */
-import { groupedBy } from '../../../base/grouped-by.ts';
 import { counted, quoted } from '../../../base/phrases.ts';
 import type { TopicPartition } from '../../../base/topic-partition.ts';
 import { type ErrorName, errorName } from '../../../wire/errors.ts';
@@ -62,7 +61,7 @@ export async function sendListOffsets(
   partitions: readonly LocatedPartition[],
   { timestamp, isolation, ...sendOptions }: OffsetQuery,
 ): Promise<{ located: LocatedPartition; errorCode: number; offset: number; timestamp: number }[]> {
-  const byTopic = groupedBy(partitions, ({ topic }) => topic);
+  const byTopic = Map.groupBy(partitions, ({ topic }) => topic);
   const topics = [...byTopic].map(([name, ofTopic]) => ({
     name,
     partitions: ofTopic.map(({ partition }) => ({ partitionIndex: partition, timestamp })),
@@ -102,7 +101,7 @@ export async function offsetsAt(
   omits?: OmitsPartition,
 ): Promise<Map<string, number>> {
   const offsets = new Map<string, number>();
-  const requests = [...groupedBy(partitions, ({ leader }) => leader)].map(async ([leader, led]) => {
+  const requests = [...Map.groupBy(partitions, ({ leader }) => leader)].map(async ([leader, led]) => {
     if (leader === null) return;
     for (const { located, errorCode, offset } of await sendListOffsets(client, leader, led, { timestamp, isolation })) {
       const name = partitionName(located);

@@ -1,5 +1,4 @@
 /** Without a majority of the controllers, a broker serves its last metadata, and holds the requests that it must forward. */
-import { groupedBy } from '../../../base/grouped-by.ts';
 import {
   listPartitionReassignmentsRequest,
   listPartitionReassignmentsResponse,
@@ -56,7 +55,7 @@ export async function reachableLogRanges(
   omitsEnd: OmitsPartition,
 ): Promise<Map<string, LogRange>> {
   const failures: unknown[] = [];
-  const requests = [...groupedBy(partitions, ({ leader }) => leader).values()].map((led) =>
+  const requests = [...Map.groupBy(partitions, ({ leader }) => leader).values()].map((led) =>
     logRanges(client, led, omitsEnd).catch((error: unknown) => {
       if (!isRetriable(error)) throw error;
       failures.push(error);

@@ -3,7 +3,6 @@
  * offsets, and many clients commit only the offset after the last record that they processed. The difference between the
  * end of the log and such a commit never reaches 0, so lag is counted from the next record instead.
  */
-import { groupedBy } from '../../../base/grouped-by.ts';
 import { runToCompletion, type Steps } from '../../../base/steps.ts';
 import { timeSlices } from '../../../base/time-slices.ts';
 import * as header from '../../../wire/records/record-batch.ts';
@@ -55,7 +54,7 @@ export async function nextRecords(
   const scans = positions.map((position) => ({ ...position, isBlocked: false }));
   const readable = scans.filter(({ topic }) => !client.isDenied('READ', 'TOPIC', topic));
   await Promise.all(
-    [...groupedBy(readable, ({ leader }) => leader!)].map(([leader, led]) => scanAt(client, leader, led, isolation)),
+    [...Map.groupBy(readable, ({ leader }) => leader!)].map(([leader, led]) => scanAt(client, leader, led, isolation)),
   );
   return new Map(scans.map((scan) => [partitionName(scan), scan]));
 }
@@ -70,7 +69,7 @@ async function scanAt(
   const budget = timeSlices(client.waits);
   let partitionMaxBytes = FIRST_PARTITION_BYTES;
   for (let scannedBytes = 0; unfinished.size > 0 && scannedBytes < SCANNED_BYTES_MAX;) {
-    const topics = [...groupedBy(unfinished.values(), ({ topic }) => topic)].map(([topic, ofTopic]) => ({
+    const topics = [...Map.groupBy(unfinished.values(), ({ topic }) => topic)].map(([topic, ofTopic]) => ({
       topic,
       offsets: ofTopic.map(({ partition, offset }) => [partition, offset] as const),
     }));

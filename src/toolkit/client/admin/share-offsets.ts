@@ -1,5 +1,4 @@
 /** Reads and writes the start offsets of share groups, which have no committed offsets. */
-import { groupedBy } from '../../../base/grouped-by.ts';
 import { clampLong } from '../../../base/long.ts';
 import { quoted } from '../../../base/phrases.ts';
 import type { TopicPartition } from '../../../base/topic-partition.ts';
@@ -68,7 +67,7 @@ export async function alterStartOffsets(
   { client, id, coordinator }: GroupAddress,
   offsets: readonly PartitionOffset[],
 ): Promise<void> {
-  const topics = [...groupedBy(offsets, ({ topic }) => topic)].map(([topicName, ofTopic]) => ({
+  const topics = [...Map.groupBy(offsets, ({ topic }) => topic)].map(([topicName, ofTopic]) => ({
     topicName,
     partitions: ofTopic.map(({ partition, offset }) => ({ partitionIndex: partition, startOffset: offset })),
   }));

@@ -1,5 +1,4 @@
 /** Describes a streams group (KIP-1071). A member's partitions are the input partitions of its active tasks. */
-import { groupedBy } from '../../../base/grouped-by.ts';
 import type { TopicPartition } from '../../../base/topic-partition.ts';
 import {
   type StreamsGroupDescribeResponse,
@@ -48,7 +47,7 @@ function membershipOf(group: DescribedGroup, exists: (partition: TopicPartition)
       (inputs.get(subtopologyId) ?? []).flatMap((topic) => partitions.map((partition) => ({ topic, partition }))),
     );
     return Array.from(
-      groupedBy(read.filter(exists), ({ topic }) => topic),
+      Map.groupBy(read.filter(exists), ({ topic }) => topic),
       ([topic, ofTopic]) => ({ topic, partitions: ofTopic.map(({ partition }) => partition) }),
     );
   };

@@ -1,6 +1,5 @@
 /** Deletes the oldest records of a topic with DeleteRecords. */
 
-import { groupedBy } from '../../../base/grouped-by.ts';
 import { quoted } from '../../../base/phrases.ts';
 import { flagWith, ottlaClient, wording } from '../../../base/suggestion.ts';
 import { errorName } from '../../../wire/errors.ts';
@@ -101,7 +100,7 @@ async function deleteRecords(
   }
   const action = (partition: number): string => `delete the records of ${partitionName({ topic: name, partition })}`;
   const leaders = partitionsOf(topic).map(({ leader }) => leader);
-  const requests = [...groupedBy([...pending], ([partition]) => leaders[partition] ?? null)].map(
+  const requests = [...Map.groupBy([...pending], ([partition]) => leaders[partition] ?? null)].map(
     async ([leader, led]) => {
       if (leader === null) throw partitionError(action(led[0]![0]), 'LEADER_NOT_AVAILABLE');
       const partitions = led.map(([partitionIndex, offset]) => ({ partitionIndex, offset }));

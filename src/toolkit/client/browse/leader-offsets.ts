@@ -1,5 +1,4 @@
 /** Looks up the offsets of many partitions, and tolerates the failure of some of them. */
-import { groupedBy } from '../../../base/grouped-by.ts';
 import type { LocatedPartition } from '../admin/log-offsets.ts';
 import { sendListOffsets } from '../admin/log-offsets.ts';
 import type { ClusterClient } from '../cluster-client.ts';
@@ -23,7 +22,7 @@ export async function leaderOffsets(
 ): Promise<LeaderOffsets> {
   const offsets = new Map<LocatedPartition, number>();
   const unreachable: number[] = [];
-  const requests = [...groupedBy(partitions, ({ leader }) => leader)].map(async ([leader, led]) => {
+  const requests = [...Map.groupBy(partitions, ({ leader }) => leader)].map(async ([leader, led]) => {
     if (leader === null) return;
     const query = { timestamp, isolation, timeoutMs: LEADER_TIMEOUT_MS };
     const results = await nullIfRetriable(sendListOffsets(client, leader, led, query));

@@ -4,7 +4,6 @@
  */
 
 import { pause } from '../../../base/abortable-waits.ts';
-import { groupedBy } from '../../../base/grouped-by.ts';
 import { quoted } from '../../../base/phrases.ts';
 import type { SliceBudget } from '../../../base/steps.ts';
 import { timeSlices } from '../../../base/time-slices.ts';
@@ -113,7 +112,7 @@ export class TopicLog {
   async peaks(partitions: readonly number[]): Promise<Map<number, Peak>> {
     const query = { timestamp: MAX_TIMESTAMP, isolation: 'read_uncommitted', timeoutMs: LEADER_TIMEOUT_MS } as const;
     const located = partitions.map((partition) => this.#located[partition]!);
-    const requests = [...groupedBy(located, ({ partition }) => this.#leaderOf(partition))].map(([leader, led]) =>
+    const requests = [...Map.groupBy(located, ({ partition }) => this.#leaderOf(partition))].map(([leader, led]) =>
       leader === null ? null : sendListOffsets(this.session.client, leader, led, query).catch(nullIfFailed),
     );
     const found = (await Promise.all(requests)).flatMap((results) => results ?? []);
@@ -135,7 +134,7 @@ export class TopicLog {
   /** Sends one request to each leader. The result may have errors, and omits the partitions without a reachable leader. */
   async fetchAll(offsets: ReadonlyMap<number, number>, limits: FetchLimits): Promise<FetchedPartition[]> {
     if (this.budget.isSpent()) await this.budget.nextIteration();
-    const requests = [...groupedBy(offsets, ([partition]) => this.#leaderOf(partition))].map(([leader, led]) =>
+    const requests = [...Map.groupBy(offsets, ([partition]) => this.#leaderOf(partition))].map(([leader, led]) =>
       leader === null ? [] : this.#fetchFrom(leader, led, limits),
     );
     return (await Promise.all(requests)).flat();

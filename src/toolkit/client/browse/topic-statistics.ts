@@ -1,5 +1,4 @@
 /** The figures of the topic list. They take three requests per broker, however many topics there are. */
-import { groupedBy } from '../../../base/grouped-by.ts';
 import { mapInSteps, runTimeSliced } from '../../../base/steps.ts';
 import { timeSlices } from '../../../base/time-slices.ts';
 import { CLUSTER_RESOURCE_NAME } from '../../../security/authorization/acl-types.ts';
@@ -62,8 +61,8 @@ async function topicSizes(
 ): Promise<Map<string, number>> {
   const sizes = new Map<string, number>();
   const exchange = { request: describeLogDirsRequest, response: describeLogDirsResponse };
-  const requests = [...groupedBy(partitions, ({ leader }) => leader!)].map(async ([leader, led]) => {
-    const topics = [...groupedBy(led, ({ topic }) => topic)].map(([topic, ofTopic]) => ({
+  const requests = [...Map.groupBy(partitions, ({ leader }) => leader!)].map(async ([leader, led]) => {
+    const topics = [...Map.groupBy(led, ({ topic }) => topic)].map(([topic, ofTopic]) => ({
       topic,
       partitions: ofTopic.map(({ partition }) => partition),
     }));

@@ -1,5 +1,4 @@
 /** Finds the outcome of a transaction whose marker a scan has not passed. */
-import { groupedBy } from '../../../base/grouped-by.ts';
 import * as header from '../../../wire/records/record-batch.ts';
 import type { RecordAddress, RecordTail } from '../../public/browse.ts';
 import { LATEST, type LogRange } from '../admin/log-offsets.ts';
@@ -48,7 +47,7 @@ export async function settledOf(
   const existing = records.filter(
     ({ partition, offset }) => offset >= (ranges.get(partition)?.startOffset ?? Number.POSITIVE_INFINITY),
   );
-  const byPartition = groupedBy(existing, ({ partition }) => partition);
+  const byPartition = Map.groupBy(existing, ({ partition }) => partition);
   const settled: RecordTail['settled'][number][] = [];
   for (const [partition, stableOffset] of await log.offsets([...byPartition.keys()], LATEST, 'read_committed')) {
     const offsets = byPartition.get(partition)!.map(({ offset }) => offset);

@@ -1,5 +1,4 @@
 /** The subscriptions and assignments that the members of a classic group exchange through the coordinator. */
-import { groupedBy } from '../../../base/grouped-by.ts';
 import type { TopicPartition } from '../../../base/topic-partition.ts';
 import {
   embeddedReader,
@@ -57,7 +56,7 @@ export function assignedPartitionsOf(bytes: Buffer): TopicPartition[] {
 }
 
 export function byTopic(partitions: readonly TopicPartition[]): { topic: string; partitions: number[] }[] {
-  return [...groupedBy(partitions, ({ topic }) => topic)].map(([topic, ofTopic]) => ({
+  return [...Map.groupBy(partitions, ({ topic }) => topic)].map(([topic, ofTopic]) => ({
     topic,
     partitions: ofTopic.map(({ partition }) => partition),
   }));

@@ -3,7 +3,6 @@
  * membership nor delays a rebalance. The loop and the caller share only the positions of the current assignment.
  */
 import { pause, unlessAborted } from '../../../base/abortable-waits.ts';
-import { groupedBy } from '../../../base/grouped-by.ts';
 import { quoted } from '../../../base/phrases.ts';
 import type { TopicPartition } from '../../../base/topic-partition.ts';
 import { randomUuid } from '../../../base/uuid.ts';
@@ -149,7 +148,7 @@ export class GroupConsumer implements RecordSource {
 
   async #readerOf(assignment: Assignment): Promise<TopicsReader> {
     if (this.#reading?.assignment === assignment) return this.#reading.reader;
-    const starts = [...groupedBy([...assignment.values()], ({ topic }) => topic)].map(([topic, positions]) => {
+    const starts = [...Map.groupBy([...assignment.values()], ({ topic }) => topic)].map(([topic, positions]) => {
       const offsets = new Map(positions.map(({ partition, offset }) => [partition, offset]));
       return { topic, partitions: [...offsets.keys()], from: { offsets }, awaitsPartitions: true };
     });

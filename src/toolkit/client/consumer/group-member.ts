@@ -1,5 +1,4 @@
 /** What the members of both group protocols share: their offsets, and following the coordinator if that moves. */
-import { groupedBy } from '../../../base/grouped-by.ts';
 import { clampLong } from '../../../base/long.ts';
 import { quoted } from '../../../base/phrases.ts';
 import type { TopicPartition } from '../../../base/topic-partition.ts';
@@ -101,7 +100,7 @@ export abstract class GroupMember {
   }
 
   commit(offsets: readonly (PartitionOffset & { readonly leaderEpoch?: number })[]): Promise<void> {
-    const topics = [...groupedBy(offsets, ({ topic }) => topic)].map(([name, ofTopic]) => ({
+    const topics = [...Map.groupBy(offsets, ({ topic }) => topic)].map(([name, ofTopic]) => ({
       name,
       partitions: ofTopic.map(({ partition, offset, leaderEpoch = -1 }) => ({
         partitionIndex: partition,

@@ -2,7 +2,7 @@
  * Words the one line that a report has for the groups whose consumers have all left. Many groups with one cause may be
  * tests that passed, or one bug that failed them all, so that cause is quoted once.
  */
-import { firstOfEach, groupedBy } from '../../../base/grouped-by.ts';
+import { firstOfEach } from '../../../base/first-of-each.ts';
 import { abbreviatedList, quoted } from '../../../base/phrases.ts';
 import type { Finding, FindingCause } from '../../public/explain.ts';
 import { withoutCommand } from './finding-text.ts';
@@ -32,11 +32,11 @@ function isCommon(finding: Finding): boolean {
 /** Returns the findings that the line describes, in lists of those that are alike. A list has one finding for each group. */
 export function kindsOf(findings: readonly Finding[]): Finding[][] {
   // A common note counts only for a group of which nothing else is known.
-  const described = [...groupedBy(findings, ({ group }) => group).values()].flatMap((ofGroup) => {
+  const described = [...Map.groupBy(findings, ({ group }) => group).values()].flatMap((ofGroup) => {
     const telling = ofGroup.filter((each) => !isCommon(each) || each.problem);
     return telling.length > 0 ? telling.toSorted((a, b) => Number(a.problem) - Number(b.problem)) : ofGroup[0]!;
   });
-  const kinds = groupedBy(described, (each) => `${each.cause} ${each.problem} ${hasStopped(each)}`);
+  const kinds = Map.groupBy(described, (each) => `${each.cause} ${each.problem} ${hasStopped(each)}`);
   return [...kinds.values()].map((alike) => firstOfEach(alike, ({ group }) => group));
 }
 
@@ -46,7 +46,7 @@ export function quotedOf(alike: readonly Finding[], groupCount: number): readonl
   if (isCommon(alike[0]!)) return [];
 
   // The test that failed often needs another remedy than the others. Otherwise, the longest message has the most facts.
-  const [rarest] = [...groupedBy(alike, remedyOf).values()].sort((a, b) => a.length - b.length);
+  const [rarest] = [...Map.groupBy(alike, remedyOf).values()].sort((a, b) => a.length - b.length);
   const lengthOf = ({ message, group = '' }: Finding): number => message.length - group.length;
   return [rarest!.reduce((best, each) => (lengthOf(each) > lengthOf(best) ? each : best))];
 }

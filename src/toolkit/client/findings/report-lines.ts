@@ -1,5 +1,5 @@
 /** Selects what the report of a failure shows. It leaves out repetition, but never a cause. */
-import { eachKeyFirst, firstOfEach } from '../../../base/grouped-by.ts';
+import { eachKeyFirst, firstOfEach } from '../../../base/first-of-each.ts';
 import { abbreviatedList, counted, quoted } from '../../../base/phrases.ts';
 import type { Wording } from '../../../base/suggestion.ts';
 import type { Explanation, Finding } from '../../public/explain.ts';

@@ -3,7 +3,6 @@
  * not ask for these requests, so they use up no fault, and are not sent if they would be denied.
  */
 
-import { groupedBy } from '../../../base/grouped-by.ts';
 import { quoted } from '../../../base/phrases.ts';
 import { runTimeSliced } from '../../../base/steps.ts';
 import { timeSlices } from '../../../base/time-slices.ts';
@@ -59,7 +58,7 @@ async function sampleTopic(session: ClientSession, name: string, depth: Depth): 
 
   const samples: Sample[] = [];
   const led = partitionsOf(topic).filter(({ leader }) => leader !== null);
-  const reads = [...groupedBy(led, ({ leader }) => leader!).values()].map(async (partitions) => {
+  const reads = [...Map.groupBy(led, ({ leader }) => leader!).values()].map(async (partitions) => {
     samples.push(await sampleLeader(session, topic, partitions, depth).catch(emptyIfUnreadable));
   });
   await Promise.any(reads).catch(({ errors: [first] }: AggregateError) => {

@@ -3,7 +3,6 @@
  * not in records, because markers, aborted transactions and compaction leave offsets that have no record to return.
  */
 
-import { groupedBy } from '../../../base/grouped-by.ts';
 import { quoted } from '../../../base/phrases.ts';
 import { runTimeSliced, type SliceBudget, type Steps } from '../../../base/steps.ts';
 import { timeSlices } from '../../../base/time-slices.ts';
@@ -265,7 +264,7 @@ export class Reader {
         (share?.partitions.has(cursor.partition) ?? true) &&
         (follow || cursor.offset < cursor.endOffset),
     );
-    const groups = groupedBy(wanted, ({ partition }) => this.#topic.partitions[partition]?.leaderId ?? -1);
+    const groups = Map.groupBy(wanted, ({ partition }) => this.#topic.partitions[partition]?.leaderId ?? -1);
     const partitionBytes = share && Math.max(share.bytes / 2, this.#batchBytesMax);
     for (const [leaderId, led] of groups) {
       if (leaderId >= 0 && !this.#fetches.has(leaderId)) this.#startFetch(leaderId, led, { waitMs, partitionBytes });

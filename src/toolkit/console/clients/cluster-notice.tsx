@@ -1,5 +1,4 @@
 import type { JSX } from 'preact';
-import { groupedBy } from '../../../base/grouped-by.ts';
 import { stateOf } from '../cluster/overview-tab.tsx';
 import { call } from '../shell/api.ts';
 import { usePoll } from '../shell/polling.ts';
@@ -18,7 +17,7 @@ export function ClusterNotice(): JSX.Element | null {
   if (down.length === 0 && leaderless === 0) return null;
   return (
     <Notice tone="warn">
-      {[...groupedBy(down, stateOf)].map(([state, brokers]) => {
+      {[...Map.groupBy(down, stateOf)].map(([state, brokers]) => {
         const ids = brokers.map(({ nodeId }) => nodeId).join(', ');
         return brokers.length === 1 ? `Broker ${ids} is ${state}. ` : `Brokers ${ids} are ${state}. `;
       })}

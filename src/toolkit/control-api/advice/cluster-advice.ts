@@ -2,7 +2,6 @@
 
 import type { Habit } from '../../../apis/evidence/client-habits.ts';
 import { unlessAborted } from '../../../base/abortable-waits.ts';
-import { groupedBy } from '../../../base/grouped-by.ts';
 import { mapInSteps, runTimeSliced } from '../../../base/steps.ts';
 import { timeSlices } from '../../../base/time-slices.ts';
 import { isInternalTopic } from '../../../base/topic-name.ts';
@@ -61,15 +60,15 @@ export async function advice(session: Session): Promise<Advice[]> {
   const habits = brokers.flatMap((broker) => broker.habits);
   const earlyCommits = brokers.flatMap((broker) => broker.earlyCommits);
   const { topicsById } = cluster.home.image();
-  const topics = [...groupedBy(habits, ({ topicId }) => topicId)].flatMap(([id, all]) => {
+  const topics = [...Map.groupBy(habits, ({ topicId }) => topicId)].flatMap(([id, all]) => {
     const name = topicsById.get(id)?.name;
     if (name === undefined || isInternalTopic(name) || client.isDenied('DESCRIBE', 'TOPIC', name)) return [];
-    return { id, name, all, byClientId: groupedBy(all, ({ clientId }) => clientId) };
+    return { id, name, all, byClientId: Map.groupBy(all, ({ clientId }) => clientId) };
   });
   const idsWhere = (test: (all: Habit[]) => boolean): string[] =>
     topics.flatMap(({ id, all }) => (test(all) ? id : []));
   const shared = idsWhere((all) => new Set(all.flatMap(({ wrote, clientId }) => (wrote ? clientId : []))).size > 1);
-  const keys = groupedBy(await fromBrokers(session, readKeys, shared), ({ topicId }) => topicId);
+  const keys = Map.groupBy(await fromBrokers(session, readKeys, shared), ({ topicId }) => topicId);
   const unguarded = idsWhere((all) => all.some((habit) => habit.readUncommitted || libraryOf(habit) === 'kafka-go'));
   const aborted = new Set(await fromBrokers(session, findAbortedTopics, unguarded));
 

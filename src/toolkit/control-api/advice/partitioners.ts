@@ -1,5 +1,4 @@
 /** Finds the producers of a topic that disagree about where a key belongs. */
-import { groupedBy } from '../../../base/grouped-by.ts';
 import { quoted } from '../../../base/phrases.ts';
 import type { Steps } from '../../../base/steps.ts';
 import type { Advice } from '../../public/delivery.ts';
@@ -33,7 +32,7 @@ export function* partitionerAdvice(
   if (partitionCount === undefined || otherCount !== undefined) return [];
 
   const producers: Producer[] = [];
-  for (const [clientId, parts] of groupedBy(sampled, (each) => each.clientId)) {
+  for (const [clientId, parts] of Map.groupBy(sampled, (each) => each.clientId)) {
     producers.push(
       yield* producerOf(
         clientId,

@@ -1,5 +1,4 @@
 /** Finds when partitions were last written to. A record's timestamp cannot say that, because its producer chooses it. */
-import { groupedBy } from '../../../base/grouped-by.ts';
 import { mapInSteps, runTimeSliced } from '../../../base/steps.ts';
 import type { ReplicaLog } from '../../../replication/replica-log.ts';
 import { askAll } from '../broker-insight.ts';
@@ -33,7 +32,7 @@ export async function lastWrites(
   topics: readonly string[] | null,
 ): Promise<Map<string, LastWrite[]>> {
   const writes = (await askAll(cluster, readLastWrites, topics)).flatMap((ofBroker) => ofBroker ?? []);
-  return groupedBy(writes, ({ topic }) => topic);
+  return Map.groupBy(writes, ({ topic }) => topic);
 }
 
 function lastWriteOf(topic: string, log: ReplicaLog): LastWrite {

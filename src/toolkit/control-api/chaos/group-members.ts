@@ -1,5 +1,4 @@
 /** Finds the members that died in a crash. The new process would otherwise wait for their sessions to expire. */
-import { groupedBy } from '../../../base/grouped-by.ts';
 import type { ConnectionContext } from '../../../wire/connection-context.ts';
 import { listGroupsWithCoordinators } from '../../client/admin/list-groups.ts';
 import { findGroup } from '../../client/admin/membership.ts';
@@ -36,7 +35,7 @@ export class GroupMembers {
 
   constructor(node: TestkitNode, existing: readonly KnownMember[]) {
     this.#node = node;
-    const byClient = groupedBy(
+    const byClient = Map.groupBy(
       node.connections().map(({ peer }) => peer),
       ({ clientId }) => clientId,
     );

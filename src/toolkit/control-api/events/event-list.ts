@@ -1,6 +1,5 @@
 /** Lists a broker's events, for the report of a failure. */
 import { suggestionOf } from '../../../base/event-text.ts';
-import { groupedBy } from '../../../base/grouped-by.ts';
 import { abbreviatedList, counted, quoted } from '../../../base/phrases.ts';
 import type { KafkaEvent } from '../../public/events.ts';
 import { mostSevere, severityOf } from './severity.ts';
@@ -16,7 +15,7 @@ export function eventList(events: readonly KafkaEvent[], { namesBrokers }: { nam
 
   // Each line quotes its latest event, and counts the earlier ones.
   const earlierByLatest = new Map<KafkaEvent, KafkaEvent[]>();
-  for (const alike of groupedBy(problems, likenessOf).values()) {
+  for (const alike of Map.groupBy(problems, likenessOf).values()) {
     if (alike.length > SEPARATE_WARNINGS_MAX) earlierByLatest.set(alike.at(-1)!, alike.slice(0, -1));
     else for (const event of alike) earlierByLatest.set(event, []);
   }

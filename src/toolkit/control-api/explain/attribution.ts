@@ -4,7 +4,6 @@
  */
 import type { Read } from '../../../apis/evidence/fetch-notes.ts';
 import type { Claim, MemberNote } from '../../../apis/evidence/group-notes.ts';
-import { groupedBy } from '../../../base/grouped-by.ts';
 import type { GroupMember } from '../../public/groups.ts';
 import { libraryOf, mayIgnoreOffsets } from '../advice/libraries.ts';
 import { type Evidence, highest, openUntilMs } from './evidence.ts';
@@ -43,7 +42,7 @@ export function attribute(
   },
 ): Attribution {
   const allClaims = evidence.claims.get(name) ?? [];
-  const claimsByClient = groupedBy(allClaims, ({ client }) => identity(client));
+  const claimsByClient = Map.groupBy(allClaims, ({ client }) => identity(client));
   // Another group's member may read the partition without having left a claim, so its assignment counts too.
   const rivals = new Set(
     evidence.holders
@@ -56,7 +55,7 @@ export function attribute(
   const reads: Read[] = [];
   const possibleReads: Read[] = [];
   let sharedMs = 0;
-  for (const [client, ofClient] of groupedBy(evidence.reads.get(name) ?? [], (read) => identity(read.client))) {
+  for (const [client, ofClient] of Map.groupBy(evidence.reads.get(name) ?? [], (read) => identity(read.client))) {
     const claims = claimsByClient.get(client) ?? [];
     const latest = ofClient.slice(-READS_PER_CLIENT_MAX);
     for (const read of latest) {
@@ -136,7 +135,7 @@ function membersWithoutLookups({ members, claimsByGroup }: Evidence): ReadonlyMa
     const notes = [...members].flatMap(([group, all]) => (hasLookedUp(group) ? [] : all));
     WITHOUT_LOOKUPS.set(
       members,
-      groupedBy(notes, ({ client }) => identity(client)),
+      Map.groupBy(notes, ({ client }) => identity(client)),
     );
   }
   return WITHOUT_LOOKUPS.get(members)!;

@@ -1,7 +1,6 @@
 /** Turns the events that already name a cause into findings, unless the client has succeeded since. */
 
 import { suggestionOf } from '../../../base/event-text.ts';
-import { groupedBy } from '../../../base/grouped-by.ts';
 import { quoted } from '../../../base/phrases.ts';
 import { CLUSTER_RESOURCE_NAME } from '../../../security/authorization/acl-types.ts';
 import { type Remedy, remedyWith } from '../../client/findings/finding-text.ts';
@@ -59,7 +58,7 @@ export function topicsIn({ topic, details }: KafkaEvent): string[] {
 export async function unresolvedEvents(inquiry: Inquiry): Promise<KafkaEvent[]> {
   const { evidence } = inquiry;
   const events = (await visibleEvents(inquiry, kindsFor('consumer'))).filter(concernsConsumers);
-  const latest = [...groupedBy(events, ({ kind }) => kind).values()]
+  const latest = [...Map.groupBy(events, ({ kind }) => kind).values()]
     .flatMap((all) => all.slice(-EVENTS_PER_KIND_MAX))
     .filter(({ kind, time }) => kind === 'streams-group-blocked' || evidence.nowMs - time <= RECENT_MS);
   const failing = new Set(await withoutLaterSuccess(inquiry, latest.filter(precedesJoin)));
@@ -117,7 +116,7 @@ export function eventFindings(events: readonly KafkaEvent[], isOfConsumer = fals
       event,
     ]),
   );
-  return [...groupedBy(distinct.values(), ({ kind }) => kind).values()].flatMap((all) =>
+  return [...Map.groupBy(distinct.values(), ({ kind }) => kind).values()].flatMap((all) =>
     eachTopicFirst(all.toReversed())
       .slice(0, FINDINGS_PER_KIND_MAX)
       .reverse()

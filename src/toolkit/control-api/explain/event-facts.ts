@@ -1,7 +1,6 @@
 /** Lists the latest unusual events that no finding covers. The events must be those that the caller may see. */
 
 import { suggestionOf } from '../../../base/event-text.ts';
-import { groupedBy } from '../../../base/grouped-by.ts';
 import { isInternalTopic } from '../../../base/topic-name.ts';
 import type { KafkaEvent } from '../../public/events.ts';
 import type { Finding } from '../../public/explain.ts';
@@ -49,7 +48,7 @@ function isFailover({ kind, details }: KafkaEvent): boolean {
 
 /** Events that differ only in a number count as repeats. */
 function factsOf(events: readonly KafkaEvent[], nowMs: number): string {
-  const alike = groupedBy(events.toReversed(), ({ kind, topic, clientId, error, details }) =>
+  const alike = Map.groupBy(events.toReversed(), ({ kind, topic, clientId, error, details }) =>
     JSON.stringify([kind, topic, clientId, error, details['cause'], details['member'], details['host']]),
   );
   const facts = [...alike.values()].slice(0, FACTS_MAX).map((all) => {

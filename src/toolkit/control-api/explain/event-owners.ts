@@ -1,6 +1,5 @@
 /** Decides whose an event is if it names only a client. A client ID that several groups or principals share names none of them. */
 import type { NotedClient } from '../../../apis/evidence/noted-client.ts';
-import { groupedBy } from '../../../base/grouped-by.ts';
 import type { KafkaEvent } from '../../public/events.ts';
 import { type Evidence, highest, openUntilMs } from './evidence.ts';
 
@@ -57,6 +56,6 @@ function presencesOf({ members, claimsByGroup }: Evidence): ReadonlyMap<string, 
     const claims = [...claimsByGroup.values()]
       .flat()
       .map((claim) => ({ ...claim, untilMs: highest(claim.fates, openUntilMs), topics: [claim.topic] }));
-    return groupedBy<Presence, string>([...notes, ...claims], ({ client }) => client.clientId);
+    return Map.groupBy<string, Presence>([...notes, ...claims], ({ client }) => client.clientId);
   });
 }

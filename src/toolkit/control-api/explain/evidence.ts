@@ -9,7 +9,6 @@ import {
   type ShareStart,
 } from '../../../apis/evidence/group-notes.ts';
 import { unlessAborted } from '../../../base/abortable-waits.ts';
-import { groupedBy } from '../../../base/grouped-by.ts';
 import { type Pause, pauseBehind } from '../../../base/pause-watch.ts';
 import type { TopicPartition } from '../../../base/topic-partition.ts';
 import type { AssignedMember } from '../../../coordinator/group/member-assignments.ts';
@@ -144,23 +143,23 @@ export async function gatherEvidence(owner: Session): Promise<Evidence> {
     nowMs,
     completeFromMs:
       brokers.length < cluster.brokerIds().length ? nowMs : highest(brokers, (each) => each.completeFromMs),
-    reads: groupedBy(
+    reads: Map.groupBy(
       brokers.flatMap(({ reads }) => reads.flatMap(named)).sort((a, b) => a.lastMs - b.lastMs),
       partitionName,
     ),
-    claims: groupedBy(claims, partitionName),
-    claimsByGroup: groupedBy(claims.filter(isCurrent), ({ group }) => group),
-    shareStarts: groupedBy(
+    claims: Map.groupBy(claims, partitionName),
+    claimsByGroup: Map.groupBy(claims.filter(isCurrent), ({ group }) => group),
+    shareStarts: Map.groupBy(
       brokers.flatMap(({ shareStarts }) => shareStarts.flatMap(named)),
       partitionName,
     ),
-    outsideCommits: groupedBy(
+    outsideCommits: Map.groupBy(
       brokers.flatMap(({ outsideCommits }) => outsideCommits.flatMap(named)),
       partitionName,
     ),
     isDeleted,
-    holders: groupedBy(held, partitionName),
-    members: groupedBy(notes, ({ group }) => group),
+    holders: Map.groupBy(held, partitionName),
+    members: Map.groupBy(notes, ({ group }) => group),
     rebalanceSteps: new Map(assigned.map(({ memberId, rebalanceStep }) => [memberId, rebalanceStep])),
     history: withoutPauseEffects(currentHistory, notes, pauses),
     logins: brokers.flatMap(({ logins }) => logins),

@@ -4,7 +4,6 @@
  */
 import type { Read } from '../../../apis/evidence/fetch-notes.ts';
 import type { Claim } from '../../../apis/evidence/group-notes.ts';
-import { groupedBy } from '../../../base/grouped-by.ts';
 import { identity, READS_PER_CLIENT_MAX } from './attribution.ts';
 import { type Evidence, highest, openUntilMs } from './evidence.ts';
 
@@ -18,12 +17,12 @@ export function narrowedTo(evidence: Evidence, groupIds: readonly string[]): Evi
   const [reads, claims] = [new Map(evidence.reads), new Map(evidence.claims)];
   for (const name of new Set([...reads.keys(), ...claims.keys()])) {
     const [allReads, allClaims] = [reads.get(name) ?? [], claims.get(name) ?? []];
-    const others = groupedBy(
+    const others = Map.groupBy(
       allClaims.filter(({ group }) => !examined.has(group)),
       ({ client }) => identity(client),
     );
     const kept = new Set<Read | Claim>();
-    for (const [client, ofClient] of groupedBy(allReads, (read) => identity(read.client))) {
+    for (const [client, ofClient] of Map.groupBy(allReads, (read) => identity(read.client))) {
       for (const read of ofClient.slice(-READS_PER_CLIENT_MAX)) {
         // One claim is enough to show that the read may be another group's.
         const rival = others.get(client)?.findLast((claim) => overlaps(claim, read));

@@ -1,7 +1,6 @@
 /** Does all the I/O for one group's evidence, and leaves out the topics that the caller may not describe. */
 
 import { closestName } from '../../../base/closest-name.ts';
-import { groupedBy } from '../../../base/grouped-by.ts';
 import { quoted } from '../../../base/phrases.ts';
 import { mapInSteps, runTimeSliced } from '../../../base/steps.ts';
 import { timeSlices } from '../../../base/time-slices.ts';
@@ -175,7 +174,7 @@ export async function caseOf(inquiry: Inquiry, id: string, events: readonly Kafk
     pauses: evidence.pauses,
   };
 
-  const fitting = groupedBy(
+  const fitting = Map.groupBy(
     events.filter((event) => isAbout(subject, event)),
     // A producer's failure concerns the readers of its topic, whatever its client ID.
     (event) => (isOfProducer(event) ? 'own' : ownershipOf(evidence, id, event)),

@@ -2,7 +2,6 @@
 
 import type { Read } from '../../../apis/evidence/fetch-notes.ts';
 import type { MemberNote } from '../../../apis/evidence/group-notes.ts';
-import { groupedBy } from '../../../base/grouped-by.ts';
 import type { KafkaEvent } from '../../public/events.ts';
 import type { Finding, FindingCause } from '../../public/explain.ts';
 import { mayIgnoreOffsets } from '../advice/libraries.ts';
@@ -159,7 +158,7 @@ export function behind(subject: GroupCase, earlier: readonly Finding[]): Standst
 /** A consumer that has moved to another topic leaves its offsets behind. That is usually intended, so it is a note. */
 export function abandonedTopics({ standstills = [], topics, members }: GroupCase): Iterable<Standstill[]> {
   const abandoned = members.length === 0 ? [] : standstills.filter(({ topic }) => !topics.includes(topic));
-  return groupedBy(abandoned, ({ topic }) => topic).values();
+  return Map.groupBy(abandoned, ({ topic }) => topic).values();
 }
 
 /** A group that is `inherited` has committed everything, but not in its latest run. One that is `plain` has no finding. */

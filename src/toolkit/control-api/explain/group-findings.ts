@@ -1,6 +1,5 @@
 /** Turns one group's evidence into findings, without any I/O. The table below is the only place that orders the causes. */
 
-import { groupedBy } from '../../../base/grouped-by.ts';
 import { counted } from '../../../base/phrases.ts';
 import { listed } from '../../client/admin/phrases.ts';
 import type { Finding } from '../../public/explain.ts';
@@ -147,7 +146,7 @@ function perPartition(inner: Row): MergedRow {
 /** Reports each cause once. The finding describes one partition, with a problem if there is one, and names the others. */
 function merged(subject: GroupCase, findings: readonly Finding[]): Finding[] {
   const sorted = findings.toSorted((a, b) => Number(b.problem) - Number(a.problem));
-  return [...groupedBy(sorted, ({ cause }) => cause).values()].map(eachTopicFirst).map(([first, ...others]) => ({
+  return [...Map.groupBy(sorted, ({ cause }) => cause).values()].map(eachTopicFirst).map(([first, ...others]) => ({
     ...first!,
     message: paragraph(
       first!.message,

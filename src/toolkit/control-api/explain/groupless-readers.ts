@@ -1,6 +1,5 @@
 /** The causes that apply to a consumer without a group ID, which is the default of kafka-python and aiokafka. */
 import type { Read } from '../../../apis/evidence/fetch-notes.ts';
-import { groupedBy } from '../../../base/grouped-by.ts';
 import { counted, quoted } from '../../../base/phrases.ts';
 import type { TopicPartition } from '../../../base/topic-partition.ts';
 import { CLUSTER_RESOURCE_NAME } from '../../../security/authorization/acl-types.ts';
@@ -33,7 +32,7 @@ export async function grouplessFindings(inquiry: Inquiry): Promise<Finding[]> {
     .flatMap((all) => (all.slice(0, -1).some((read) => read.deliveredMs > 0) ? [] : all.at(-1)!))
     .filter(({ topic }) => mayDescribe('TOPIC', topic))
     .sort((a, b) => b.lastMs - a.lastMs);
-  const readers = groupedBy(newestFirst, ({ topic, client }) => `${topic} ${identity(client)}`);
+  const readers = Map.groupBy(newestFirst, ({ topic, client }) => `${topic} ${identity(client)}`);
 
   const findings: Finding[] = [];
   for (const reads of [...readers.values()].slice(0, READERS_MAX)) {
@@ -89,9 +88,9 @@ export async function grouplessFindings(inquiry: Inquiry): Promise<Finding[]> {
 
 /** Returns each client's reads of each partition, unless a group has ever had that client there. */
 export function readsWithoutGroup({ reads, claims, holders, members }: Evidence): NamedRead[][] {
-  const notes = groupedBy([...members.values()].flat(), ({ client }) => identity(client));
+  const notes = Map.groupBy([...members.values()].flat(), ({ client }) => identity(client));
   return [...reads].flatMap(([name, ofPartition]) => {
-    const byClient = groupedBy(ofPartition, ({ client }) => identity(client));
+    const byClient = Map.groupBy(ofPartition, ({ client }) => identity(client));
     for (const { client } of claims.get(name) ?? []) byClient.delete(identity(client));
     for (const { clientId, clientHost } of holders.get(name) ?? [])
       byClient.delete(identity({ clientId, host: clientHost.slice(1) }));

@@ -1,6 +1,5 @@
 /** Explains the initial rebalance delay, which a broker without shortcuts has on purpose. */
 import { type DelayNote, DelayNotes } from '../../../apis/evidence/delay-notes.ts';
-import { groupedBy } from '../../../base/grouped-by.ts';
 import { abbreviatedList, quoted } from '../../../base/phrases.ts';
 import type { Permissions } from '../../../security/authorization/permissions.ts';
 import type { Finding } from '../../public/explain.ts';
@@ -37,7 +36,7 @@ export async function delaysByKind(
 ): Promise<Map<string, Finding>> {
   const notes = (await askAll(cluster, readDelayNotes, null)).flatMap((ofBroker) => ofBroker ?? []).filter(isShown);
   notes.sort((a, b) => b.timeMs - a.timeMs);
-  const kinds = groupedBy(notes, ({ source, delayMs }) => `${source} ${delayMs}`);
+  const kinds = Map.groupBy(notes, ({ source, delayMs }) => `${source} ${delayMs}`);
   return new Map([...kinds].map(([kind, ofKind]) => [kind, findingOf(ofKind)]));
 }
 

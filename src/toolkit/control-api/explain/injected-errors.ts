@@ -1,6 +1,5 @@
 /** Explains the errors that a broker without shortcuts has returned on purpose. */
 import { type RaceNote, RaceNotes } from '../../../apis/evidence/race-notes.ts';
-import { groupedBy } from '../../../base/grouped-by.ts';
 import { abbreviatedList, quoted } from '../../../base/phrases.ts';
 import { CLUSTER_RESOURCE_NAME } from '../../../security/authorization/acl-types.ts';
 import type { Permissions } from '../../../security/authorization/permissions.ts';
@@ -47,7 +46,7 @@ export async function injectedErrors(cluster: ClusterLinks, permissions: Permiss
   ]);
   notes.sort((a, b) => b.timeMs - a.timeMs);
   const findings = (isListed: (note: RaceNote) => boolean): Finding[] =>
-    [...groupedBy(notes.filter(isListed), kindOf).values()].map(findingOf);
+    [...Map.groupBy(notes.filter(isListed), kindOf).values()].map(findingOf);
   return [
     ...findings(isUnretried),
     ...delays,
@@ -67,7 +66,7 @@ async function visibleNotes(cluster: ClusterLinks, permissions: Permissions): Pr
 /** Returns a finding for each kind of call that got an error until `untilMs`, and that its library does not retry. */
 export async function unretriedCalls(cluster: ClusterLinks, untilMs: number): Promise<Map<string, Finding>> {
   const notes = (await notesOf(cluster)).filter((note) => note.timeMs <= untilMs && isUnretried(note));
-  return new Map([...groupedBy(notes, kindOf)].map(([kind, ofKind]) => [kind, findingOf(ofKind)]));
+  return new Map([...Map.groupBy(notes, kindOf)].map(([kind, ofKind]) => [kind, findingOf(ofKind)]));
 }
 
 async function notesOf(cluster: ClusterLinks): Promise<RaceNote[]> {

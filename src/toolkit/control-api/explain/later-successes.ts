@@ -3,7 +3,6 @@
 import type { Habit } from '../../../apis/evidence/client-habits.ts';
 import type { MemberNote } from '../../../apis/evidence/group-notes.ts';
 import { isOwnClient } from '../../../base/client-traits.ts';
-import { groupedBy } from '../../../base/grouped-by.ts';
 import { GROUP_METADATA_TOPIC } from '../../../coordinator/group/group-coordinator.ts';
 import { STATE_TOPIC } from '../../client/admin/transactions/coordinators.ts';
 import type { KafkaEvent } from '../../public/events.ts';
@@ -33,9 +32,9 @@ export async function withoutLaterSuccess(inquiry: Inquiry, events: readonly Kaf
   if (events.length === 0) return [];
   const { evidence } = inquiry;
   const writes = await writesOf(inquiry);
-  const writesByClient = groupedBy(writes, ({ clientId }) => clientId);
+  const writesByClient = Map.groupBy(writes, ({ clientId }) => clientId);
   const reads = [...evidence.reads.values()].flat();
-  const readsByClient = groupedBy(reads, ({ client }) => client.clientId);
+  const readsByClient = Map.groupBy(reads, ({ client }) => client.clientId);
   const newestMs = highest(reads, ({ firstMs }) => firstMs);
 
   const hasRead = (event: KafkaEvent): boolean => {

@@ -1,7 +1,6 @@
 /** The causes that lie in what the logs hold, and in where the group began to read them. log-wording.ts words them. */
 
 import type { Read } from '../../../apis/evidence/fetch-notes.ts';
-import { groupedBy } from '../../../base/grouped-by.ts';
 import type { TopicPartition } from '../../../base/topic-partition.ts';
 import type { Finding } from '../../public/explain.ts';
 import { topicsOf } from '../events/public-event.ts';
@@ -145,7 +144,7 @@ export function lateStarts({ group, partitions }: GroupCase): Iterable<LateStart
     const skip = group?.type === 'share' ? shareSkipOf(each) : skipOf(each);
     return skip === null ? [] : { ...each, ...skip };
   });
-  return groupedBy(skips, ({ topic }) => topic).values();
+  return Map.groupBy(skips, ({ topic }) => topic).values();
 }
 
 /** A wrong commit produces this evidence, as does a log that has lost records. No correct program does. */

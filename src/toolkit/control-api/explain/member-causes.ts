@@ -1,7 +1,6 @@
 /** The causes that lie in who the members are, and in what is assigned to them. member-wording.ts words them. */
 
 import type { MemberNote } from '../../../apis/evidence/group-notes.ts';
-import { groupedBy } from '../../../base/grouped-by.ts';
 import type { EventKind, KafkaEvent } from '../../public/events.ts';
 import type { Finding } from '../../public/explain.ts';
 import type { GroupMember } from '../../public/groups.ts';
@@ -54,7 +53,7 @@ export function* unassigned(subject: GroupCase): Iterable<Unassigned> {
   if (subject.isSuperseded) return;
 
   const known = lastRun.filter(({ topics, assignedMs }) => topics !== null && assignedMs > 0);
-  const byTopic = groupedBy(partitions, ({ topic }) => topic);
+  const byTopic = Map.groupBy(partitions, ({ topic }) => topic);
   for (const topic of existingTopics) {
     if (!byTopic.has(topic) && !known.some(({ topics }) => topics!.includes(topic))) continue;
 
@@ -187,7 +186,7 @@ export function* repeatedRebalances(subject: GroupCase, earlier: readonly Findin
   const isRunning = members.length > 0 || last.note.fate.closedBy === null;
   if (nowMs - last.time > Math.max(isRunning ? SETTLED_MS : 0, 2 * intervalMs)) return;
 
-  const byClient = [...groupedBy(returns, ({ note }) => note.client.clientId).values()];
+  const byClient = [...Map.groupBy(returns, ({ note }) => note.client.clientId).values()];
   const { note, way } = byClient.reduce((most, each) => (each.length >= most.length ? each : most)).at(-1)!;
   const count = history.filter(({ kind, time }) => kind === 'rebalance' && time >= first.time).length;
   if (count >= RETURNS_MIN) yield { count, durationMs: nowMs - first.time, note, way };

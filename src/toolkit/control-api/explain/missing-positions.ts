@@ -1,6 +1,5 @@
 /** Finds the partitions and offsets that a group's consumers have asked for, and that do not exist. */
 import type { Read } from '../../../apis/evidence/fetch-notes.ts';
-import { groupedBy } from '../../../base/grouped-by.ts';
 import type { TopicPartition } from '../../../base/topic-partition.ts';
 import { locate, logRanges } from '../../client/admin/log-offsets.ts';
 import { partitionName } from '../../client/admin/phrases.ts';
@@ -13,7 +12,7 @@ const REFUSALS_MAX = 20;
 
 export function findMissingPartitions(inquiry: Inquiry, subject: GroupCase): MissingPartitions[] {
   const { topicsByName } = inquiry.owner.cluster.home.image();
-  return [...groupedBy(assignedInVain(inquiry, subject), ({ topic }) => topic)].flatMap(([topic, assigned]) => {
+  return [...Map.groupBy(assignedInVain(inquiry, subject), ({ topic }) => topic)].flatMap(([topic, assigned]) => {
     const existing = topicsByName.get(topic)?.partitions;
     if (existing === undefined || !inquiry.mayDescribe('TOPIC', topic)) return [];
     const partitions = [...new Set(assigned.map(({ partition }) => partition))].filter((each) => !existing.has(each));
@@ -39,7 +38,7 @@ export async function findMissingOffsets(inquiry: Inquiry, subject: GroupCase): 
     .sort((a, b) => b.outOfRangeMs - a.outOfRangeMs)
     .slice(0, REFUSALS_MAX)
     .filter((read) => mayDescribe('TOPIC', read.topic) && isOwn(read));
-  const refused = [...groupedBy(latest, partitionName)].flatMap(([name, [read]]) =>
+  const refused = [...Map.groupBy(latest, partitionName)].flatMap(([name, [read]]) =>
     hasRecovered(read!, evidence.reads.get(name)!) ? [] : read!,
   );
   if (refused.length === 0) return [];

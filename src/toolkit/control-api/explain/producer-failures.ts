@@ -1,7 +1,6 @@
 /** Explains why writes fail. These findings stay out of a group's table of causes, so they never hide one of the group's own. */
 
 import { closestName } from '../../../base/closest-name.ts';
-import { groupedBy } from '../../../base/grouped-by.ts';
 import { operand } from '../../../base/suggestion.ts';
 import { type Remedy, remedyWith } from '../../client/findings/finding-text.ts';
 import type { KafkaEvent } from '../../public/events.ts';
@@ -63,9 +62,11 @@ export async function producerFailures(inquiry: Inquiry): Promise<ProducerFailur
   });
   if (events.length === 0) return [];
 
-  const writesByClient = groupedBy(await writesOf(inquiry), ({ clientId }) => clientId);
-  const alike = groupedBy(events.toReversed(), ({ kind, topic, transactionalId, clientId, setting, error, details }) =>
-    JSON.stringify([kind, topic, transactionalId ?? clientId, setting ?? error, details['principal']]),
+  const writesByClient = Map.groupBy(await writesOf(inquiry), ({ clientId }) => clientId);
+  const alike = Map.groupBy(
+    events.toReversed(),
+    ({ kind, topic, transactionalId, clientId, setting, error, details }) =>
+      JSON.stringify([kind, topic, transactionalId ?? clientId, setting ?? error, details['principal']]),
   );
   return [...alike.values()].slice(0, EXAMINED_MAX).map((all) => {
     const event = all[0]!;

@@ -4,7 +4,6 @@
  */
 import { GroupNotes, type MemberNote } from '../../../apis/evidence/group-notes.ts';
 import { addBounded } from '../../../apis/evidence/noted-client.ts';
-import { groupedBy } from '../../../base/grouped-by.ts';
 import type { TopicPartition } from '../../../base/topic-partition.ts';
 import type { Arrival } from '../../../replication/arrivals.ts';
 import type { GroupLag } from '../../client/admin/lag.ts';
@@ -45,7 +44,7 @@ export async function findStandstills(
   const presence = presenceOf(subject);
   if (presence === null || !lag.partitions.some((each) => each.lag)) return [];
 
-  const claims = groupedBy(evidence.claimsByGroup.get(id) ?? [], partitionName);
+  const claims = Map.groupBy(evidence.claimsByGroup.get(id) ?? [], partitionName);
   const restsSinceMs = (name: string, offset: number | null): number =>
     Math.max(
       presence.fromMs,

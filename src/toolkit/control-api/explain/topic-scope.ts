@@ -1,6 +1,6 @@
 /** Keeps a finding about one topic or partition from hiding a fact about another. */
 
-import { eachKeyFirst } from '../../../base/grouped-by.ts';
+import { eachKeyFirst } from '../../../base/first-of-each.ts';
 import type { PartitionCase } from './group-case.ts';
 
 interface Place {

@@ -1,6 +1,5 @@
 /** Finds the producers and the readers without a group, and ties a producer to the groups of the same service. */
 import type { Habit } from '../../../apis/evidence/client-habits.ts';
-import { groupedBy } from '../../../base/grouped-by.ts';
 import type { DescribedGroup } from '../../client/admin/group-overviews.ts';
 import type { FlowClient } from '../../public/overview.ts';
 import { readHabits } from '../advice/cluster-advice.ts';
@@ -41,8 +40,8 @@ export async function flowClients(
       ...(evidence.members.get(id) ?? []).flatMap(({ memberId, client }) => (memberId === '' ? [] : client)),
     ].map(({ clientId }) => ({ id, service: serviceOf(clientId) })),
   );
-  const membersByService = groupedBy(members, ({ service }) => service);
-  const habitsById = groupedBy(habits, ({ clientId }) => clientId);
+  const membersByService = Map.groupBy(members, ({ service }) => service);
+  const habitsById = Map.groupBy(habits, ({ clientId }) => clientId);
   const groupsOf = ({ clientId, wroteInTransaction }: Habit): string[] => {
     const committed = new Set(habitsById.get(clientId)!.flatMap((habit) => habit.transactionGroups));
     if (DEFAULT_CLIENT_ID.test(clientId)) return wroteInTransaction && committed.size === 1 ? [...committed] : [];
@@ -56,7 +55,7 @@ export async function flowClients(
     return habit.wrote && topics.has(topic) ? { habit, topic, library: knownLibrary(habit) } : [];
   });
   // Under a default ID, a transaction says nothing about the topics that were written without one.
-  const byProducer = groupedBy(
+  const byProducer = Map.groupBy(
     writes,
     ({ habit: { clientId, wroteInTransaction }, library }) =>
       `${library} ${wroteInTransaction && DEFAULT_CLIENT_ID.test(clientId)} ${clientId}`,
@@ -69,7 +68,7 @@ export async function flowClients(
       topic,
       library: knownLibrary({ ...client, fetchedLikeKafkaGo }),
     }));
-  const byReader = groupedBy(reads, ({ clientId, library }) => `${library} ${clientId}`);
+  const byReader = Map.groupBy(reads, ({ clientId, library }) => `${library} ${clientId}`);
 
   const producers = [...byProducer.values()].map((all): FlowClient => {
     const { habit, library } = all[0]!;

@@ -1,5 +1,4 @@
 /** Says who writes and reads which topics. It works from the notes that the brokers keep for `advice` and `explain`. */
-import { groupedBy } from '../../../base/grouped-by.ts';
 import { printable } from '../../../base/printable.ts';
 import { mapInSteps, runTimeSliced } from '../../../base/steps.ts';
 import { timeSlices } from '../../../base/time-slices.ts';
@@ -51,7 +50,7 @@ export function overview(caller: Session): Promise<Overview> {
     const unjoined = problems.flatMap(({ cause, group, topic }) =>
       cause === 'empty-topic' && group && topic ? { group, topic } : [],
     );
-    for (const [id, wanted] of groupedBy(unjoined, ({ group }) => group)) {
+    for (const [id, wanted] of Map.groupBy(unjoined, ({ group }) => group)) {
       const group = byId.get(id) ?? { id, state: 'Unknown', memberCount: 0, topics: [] };
       const added = wanted.filter(({ topic }) => !group.topics.some((read) => read.topic === topic));
       byId.set(id, {

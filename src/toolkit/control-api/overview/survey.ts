@@ -1,5 +1,4 @@
 /** Reads the groups and the ends of the logs, and leaves out what a failing broker holds. */
-import { groupedBy } from '../../../base/grouped-by.ts';
 import { timeSlices } from '../../../base/time-slices.ts';
 import { isInternalTopic } from '../../../base/topic-name.ts';
 import {
@@ -78,7 +77,7 @@ export async function survey({ owner, mayDescribe }: Inquiry): Promise<Survey> {
     topics.slice(0, TOPICS_MAX).filter((name) => topicsByName.has(name)),
   );
   const ranges = await Promise.all(
-    [...groupedBy(located, ({ leader }) => leader)].map(([leader, led]) =>
+    [...Map.groupBy(located, ({ leader }) => leader)].map(([leader, led]) =>
       logRanges(client, led).catch((error) => tolerate(leader, error)),
     ),
   );

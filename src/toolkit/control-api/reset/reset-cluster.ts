@@ -8,7 +8,6 @@
  */
 
 import { aside, joined, plain, text, unchecked } from '../../../base/event-text.ts';
-import { groupedBy } from '../../../base/grouped-by.ts';
 import { counted, quoted } from '../../../base/phrases.ts';
 import { isInternalTopic } from '../../../base/topic-name.ts';
 import type { Input } from '../../public/operations.ts';
@@ -146,7 +145,7 @@ async function restore(
   const logs = (await cluster.callAll(restoreLogs, { ...step, metadataOffset, deletedEndOffsets })).flat();
   const missed = logs.flatMap(({ isr }) => isr).find((nodeId) => !brokerIds.includes(nodeId));
   if (missed !== undefined) throw notReady(`Broker ${missed} is an in-sync replica, but cannot be reached.`);
-  const byTopic = groupedBy(logs, ({ topic }) => topic);
+  const byTopic = Map.groupBy(logs, ({ topic }) => topic);
   const topics = [...image.topicsByName.values()]
     .filter(({ name }) => !isInternalTopic(name) && !keptTopics.includes(name))
     .map((topic) => ({ name: topic.name, topicId: topic.topicId, logs: resultsOf(topic, byTopic.get(topic.name)) }));

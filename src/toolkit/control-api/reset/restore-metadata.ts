@@ -1,6 +1,5 @@
 /** Returns the topics and the dynamic configs to those of a snapshot. It sends no request if nothing has changed. */
 
-import { groupedBy } from '../../../base/grouped-by.ts';
 import { quoted } from '../../../base/phrases.ts';
 import { isInternalTopic } from '../../../base/topic-name.ts';
 import { configResourceType } from '../../../config/config-resource.ts';
@@ -90,7 +89,7 @@ function changedConfigs(image: MetadataImage, snapshot: StoredSnapshot) {
 }
 
 async function alterConfigs(client: ClusterClient, changes: ReturnType<typeof changedConfigs>): Promise<void> {
-  for (const [nodeId, resources] of groupedBy(changes, (change) => change.nodeId)) {
+  for (const [nodeId, resources] of Map.groupBy(changes, (change) => change.nodeId)) {
     if (nodeId !== null) await client.metadata([]);
     await sendConfigChanges(
       client,

@@ -2,7 +2,6 @@
  * One broker's part in saving and restoring share groups. Only start offsets are saved, so a restored group receives
  * every record from its first incomplete one on, with new delivery counts.
  */
-import { groupedBy } from '../../../base/grouped-by.ts';
 import { quoted } from '../../../base/phrases.ts';
 import type { GroupReset } from '../../../coordinator/group/commands.ts';
 import type { ShareResult } from '../../../coordinator/group/share/share-commands.ts';
@@ -56,7 +55,7 @@ export async function restoreShareGroups(
 ): Promise<void> {
   const saved = new Map(restored.map(({ groupId, offsets }) => [groupId, offsets]));
   await forEachGroup([...new Set([...kept.keys(), ...saved.keys()])], async (groupId) => {
-    const byTopic = new Map<string, StoredStartOffset[]>(groupedBy(saved.get(groupId) ?? [], ({ topic }) => topic));
+    const byTopic = new Map<string, StoredStartOffset[]>(Map.groupBy(saved.get(groupId) ?? [], ({ topic }) => topic));
     for (const topic of kept.get(groupId) ?? []) byTopic.set(topic, []);
     const wanted = [...byTopic].flatMap(([topicName, offsets]): TopicStartOffsets[] => {
       const topic = topics.get(topicName);

@@ -1,6 +1,5 @@
 /** Takes a snapshot. Clients are held meanwhile, so it shows all partitions and groups at the same moment. */
 
-import { groupedBy } from '../../../base/grouped-by.ts';
 import { isInternalTopic } from '../../../base/topic-name.ts';
 import type { TopicPartition } from '../../../base/topic-partition.ts';
 import { committedBatches } from '../../../replication/committed-batches.ts';
@@ -53,7 +52,7 @@ async function readCluster(cluster: HeldCluster): Promise<StoredSnapshot> {
     image,
     contents.flatMap(({ coordinated }) => coordinated),
   );
-  const byTopic = groupedBy(
+  const byTopic = Map.groupBy(
     contents.flatMap(({ partitions }) => partitions),
     ({ topic }) => topic,
   );

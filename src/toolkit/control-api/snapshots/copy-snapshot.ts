@@ -2,7 +2,6 @@
  * Turns a new broker or cluster into a copy of a snapshot, for `Broker.start({ from })` and `--from`. Startup has
  * created the topics; this adds the other configs, the records and the groups' offsets.
  */
-import { groupedBy } from '../../../base/grouped-by.ts';
 import { quoted } from '../../../base/phrases.ts';
 import { configResourceType } from '../../../config/config-resource.ts';
 import type { Partition } from '../../../replication/partition.ts';
@@ -119,7 +118,7 @@ async function createSubscribedGroups(
       const located = await Promise.all(
         batch.map(async (group) => ({ ...group, coordinator: await client.coordinator('group', group.groupId) })),
       );
-      for (const [nodeId, ofNode] of groupedBy(located, ({ coordinator }) => coordinator)) {
+      for (const [nodeId, ofNode] of Map.groupBy(located, ({ coordinator }) => coordinator)) {
         if (await copySubscriptions(nodeId, ofNode)) continue;
         throw requestError('restore the subscriptions of the groups', 'COORDINATOR_NOT_AVAILABLE');
       }
@@ -187,7 +186,7 @@ async function setStartOffsets(
   { client, id, coordinator }: GroupAddress,
   offsets: readonly StoredStartOffset[],
 ): Promise<void> {
-  const topics = [...groupedBy(offsets, ({ topic }) => topic)].map(([topicName, ofTopic]) => ({
+  const topics = [...Map.groupBy(offsets, ({ topic }) => topic)].map(([topicName, ofTopic]) => ({
     topicName,
     partitions: ofTopic.map(({ partition, offset }) => ({ partitionIndex: partition, startOffset: offset })),
   }));

@@ -1,6 +1,5 @@
 /** Chooses the most helpful of the validator library's errors, and words it like those of the other formats. */
 import type { InstanceType, OutputUnit, Schema } from '@cfworker/json-schema';
-import { groupedBy } from '../../../base/grouped-by.ts';
 import { counted } from '../../../base/phrases.ts';
 import type { Json } from '../../json/exact-json.ts';
 import { ValueError } from '../parsed-schema.ts';
@@ -38,7 +37,9 @@ function causeOf(errors: readonly OutputUnit[], { isComplete }: { isComplete: bo
   if (!isComplete || !isUnmatchedUnion(first)) return first;
   const prefix = `${first.keywordLocation}/`;
   const inner = errors.filter(({ keywordLocation }) => keywordLocation.startsWith(prefix));
-  const branches = groupedBy(inner, ({ keywordLocation }) => Number.parseInt(keywordLocation.slice(prefix.length), 10));
+  const branches = Map.groupBy(inner, ({ keywordLocation }) =>
+    Number.parseInt(keywordLocation.slice(prefix.length), 10),
+  );
   const isRuledOut = (error: OutputUnit): boolean => {
     const below = error.instanceLocation.slice(first.instanceLocation.length);
     if (error.error.includes(REFUSAL_MARK)) return error.error.includes(NOT_LISTED) && below.lastIndexOf('/') <= 0;

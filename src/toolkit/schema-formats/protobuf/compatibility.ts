@@ -2,7 +2,6 @@
  * Finds the changes that Confluent's registry refuses. Messages match by name and fields by number. The rules are stated
  * for a reader and a writer, and the findings are worded for the old and the new schema.
  */
-import { groupedBy } from '../../../base/grouped-by.ts';
 import { abbreviatedList } from '../../../base/phrases.ts';
 import { type ComparisonOptions, type Direction, type Incompatibility, SchemaError } from '../parsed-schema.ts';
 import {
@@ -207,7 +206,7 @@ class Comparison {
 }
 
 function oneofsOf({ fields }: MessageType): Map<string | null, Field[]> {
-  const oneofs = groupedBy(fields.values(), ({ oneof }) => oneof);
+  const oneofs = Map.groupBy(fields.values(), ({ oneof }) => oneof);
   oneofs.delete(null);
   return oneofs;
 }

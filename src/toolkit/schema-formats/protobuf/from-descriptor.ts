@@ -6,7 +6,6 @@ import type {
   FieldDescriptorProto,
   FileDescriptorProto,
 } from '@bufbuild/protobuf/wkt';
-import { groupedBy } from '../../../base/grouped-by.ts';
 import { quoted } from '../../../base/phrases.ts';
 import { SchemaError } from '../parsed-schema.ts';
 import type { DeclarationCount } from './declaration-count.ts';
@@ -132,7 +131,7 @@ class Converter {
   ): Omit<Declarations, 'options'> {
     return {
       extends: Array.from(
-        groupedBy(proto.extension, ({ extendee }) => extendee),
+        Map.groupBy(proto.extension, ({ extendee }) => extendee),
         ([extendee, fields]) => ({
           extendee: checked(extendee, /^[\w.-]+$/),
           fields: fields.map((field) => this.#field(field, messages)),
@@ -145,7 +144,7 @@ class Converter {
 
   #message(proto: DescriptorProto): MessageNode {
     const messages = this.#messages(proto.nestedType);
-    const byOneof = groupedBy(proto.field, (field) => (isInOneof(field) ? proto.oneofDecl[field.oneofIndex] : null));
+    const byOneof = Map.groupBy(proto.field, (field) => (isInOneof(field) ? proto.oneofDecl[field.oneofIndex] : null));
     if (byOneof.has(undefined))
       throw new SchemaError(`A field of ${quoted(proto.name)} is in a oneof that does not exist.`);
     return {

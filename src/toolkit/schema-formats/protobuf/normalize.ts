@@ -3,7 +3,6 @@
  * have the form in which a descriptor returns them, and whatever has no order is sorted. Messages keep their order, because
  * records name them by index.
  */
-import { groupedBy } from '../../../base/grouped-by.ts';
 import { constantOfValue, valueOfConstant } from './constants.ts';
 import {
   type Field,
@@ -75,7 +74,7 @@ class Normalizer {
     node: Declarations,
     implied: ReadonlySet<MessageNode | undefined>,
   ): Omit<Declarations, 'options'> {
-    const extensions = groupedBy(
+    const extensions = Map.groupBy(
       node.extends.flatMap(({ fields }) => fields),
       (field) => absoluteName(this.#file.fields.get(field)!.extendee!),
     );

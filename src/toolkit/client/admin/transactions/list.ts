@@ -1,5 +1,4 @@
 /** Lists the open transactions. The number of requests depends only on the number of brokers. */
-import { groupedBy } from '../../../../base/grouped-by.ts';
 import type { OpenTransaction, TransactionPartition } from '../../../public/transactions.ts';
 import type { ClientSession } from '../../client-session.ts';
 import type { ClusterClient } from '../../cluster-client.ts';
@@ -32,7 +31,7 @@ export function listTransactions({ client, clock }: ClientSession): Promise<Open
         .map((each) => ({ ...each, startOffset: starts.get(transactionKey({ ...each, producerId })) ?? null }))
         .sort(byPartition),
     }));
-    const byProducer = groupedBy(orphans, ({ producerId, producerEpoch }) => `${producerId} ${producerEpoch}`);
+    const byProducer = Map.groupBy(orphans, ({ producerId, producerEpoch }) => `${producerId} ${producerEpoch}`);
     const hanging = [...byProducer.values()].map((parts) => {
       const { transactionalId, producerId, producerEpoch } = parts[0]!;
       const ageMs = ageSince(parts.reduce((latest, { lastTimestampMs }) => Math.max(latest, lastTimestampMs), -1));

@@ -1,5 +1,4 @@
 /** Reads the open transactions from the producer state of the partitions' leaders. */
-import { groupedBy } from '../../../../base/grouped-by.ts';
 import { clampLong } from '../../../../base/long.ts';
 import type { TopicPartition } from '../../../../base/topic-partition.ts';
 import { errorName } from '../../../../wire/errors.ts';
@@ -30,12 +29,12 @@ export async function transactionsIn(
   { skipsUnreadable = false } = {},
 ): Promise<PartitionTransaction[]> {
   const action = (partition: TopicPartition): string => `describe the producers of ${partitionName(partition)}`;
-  const requests = [...groupedBy(partitions, ({ leader }) => leader)].map(async ([leader, led]) => {
+  const requests = [...Map.groupBy(partitions, ({ leader }) => leader)].map(async ([leader, led]) => {
     if (leader === null) {
       if (skipsUnreadable) return [];
       throw partitionError(action(led[0]!), 'LEADER_NOT_AVAILABLE');
     }
-    const topics = [...groupedBy(led, ({ topic }) => topic)].map(([name, ofTopic]) => ({
+    const topics = [...Map.groupBy(led, ({ topic }) => topic)].map(([name, ofTopic]) => ({
       name,
       partitionIndexes: [...new Set(ofTopic.map(({ partition }) => partition))],
     }));

@@ -1,6 +1,5 @@
 /** Finds the transactional IDs of producers. ListTransactions omits hidden IDs and absent coordinators without an error. */
 
-import { groupedBy } from '../../../../base/grouped-by.ts';
 import { partitionForKey } from '../../../../coordinator/partition-for-key.ts';
 import {
   CLUSTER_RESOURCE_NAME,
@@ -49,7 +48,7 @@ async function coordinatorEpochs(client: ClusterClient): Promise<string | null> 
   // These IDs have consecutive hash codes, so there is one for each partition.
   const ids = partitions.map((_, index) => String.fromCharCode(0x30 + index));
   const leaders = new Map(partitions.map(({ partitionIndex, leaderId }) => [partitionIndex, leaderId]));
-  const byLeader = groupedBy(ids, (id) => leaders.get(partitionForKey(id, partitions.length))!);
+  const byLeader = Map.groupBy(ids, (id) => leaders.get(partitionForKey(id, partitions.length))!);
   await Promise.all([...byLeader].map(([leader, led]) => describeTransactions(client, leader, led)));
   return partitions
     .map(({ partitionIndex, leaderEpoch }) => `${partitionIndex}:${leaderEpoch}`)
