@@ -44,8 +44,7 @@ function responseOf(
   const wanted = new Map<string, Map<number, string>>();
   for (const { path, topics } of dirs) {
     for (const { name, partitions } of topics) {
-      const paths = wanted.get(name) ?? new Map<number, string>();
-      wanted.set(name, paths);
+      const paths = wanted.getOrInsertComputed(name, () => new Map());
       for (const partition of partitions) paths.set(partition, path);
     }
   }

@@ -43,9 +43,7 @@ function* describeInSteps(acls: Iterable<AclBinding>, filter: AclFilter): Steps<
     if (!matchesFilter(filter, acl)) continue;
     const { resourceType, resourceName, patternType } = acl;
     const key = `${resourceType} ${patternType} ${resourceName}`;
-    const resource = resources.get(key);
-    if (resource === undefined) resources.set(key, { resourceType, resourceName, patternType, acls: [acl] });
-    else resource.acls.push(acl);
+    resources.getOrInsertComputed(key, () => ({ resourceType, resourceName, patternType, acls: [] })).acls.push(acl);
   }
   return { resources: [...resources.values()] };
 }

@@ -62,9 +62,8 @@ function* respondInSteps(
 function oneOf(topics: NonNullable<DescribeLogDirsRequest['topics']>) {
   const wanted = new Map<string, Set<number>>();
   for (const { topic, partitions } of topics) {
-    const known = wanted.get(topic) ?? new Set<number>();
+    const known = wanted.getOrInsertComputed(topic, () => new Set());
     for (const partition of partitions) known.add(partition);
-    wanted.set(topic, known);
   }
   return (topic: string, partition: number): boolean => wanted.get(topic)?.has(partition) === true;
 }
@@ -72,9 +71,7 @@ function oneOf(topics: NonNullable<DescribeLogDirsRequest['topics']>) {
 function byTopic(logs: readonly DescribedLog[]) {
   const topics = new Map<string, DescribedLog[]>();
   for (const log of logs) {
-    const known = topics.get(log.topic);
-    if (known === undefined) topics.set(log.topic, [log]);
-    else known.push(log);
+    topics.getOrInsertComputed(log.topic, () => []).push(log);
   }
   return [...topics].map(([name, partitions]) => ({
     name,

@@ -182,8 +182,7 @@ function requestedPartitions(request: ListOffsetsRequest): Map<string, Map<numbe
   const requested = new Map<string, Map<number, Partition | 'repeated'>>();
   for (const { name, partitions } of request.topics) {
     if (partitions.length === 0) continue;
-    const known = requested.get(name) ?? new Map<number, Partition | 'repeated'>();
-    requested.set(name, known);
+    const known = requested.getOrInsertComputed(name, () => new Map());
     for (const partition of partitions) {
       known.set(partition.partitionIndex, known.has(partition.partitionIndex) ? 'repeated' : partition);
     }

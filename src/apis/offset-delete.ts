@@ -30,10 +30,7 @@ export function offsetDeleteHandler(
       const { image } = services.metadata;
       const results = new Map<string, { partitionIndex: number; errorCode: number }[]>();
       const addResult = (name: string, partitionIndex: number, error: ErrorName): void => {
-        const partitions = results.get(name);
-        const entry = { partitionIndex, errorCode: errorCode(error) };
-        if (partitions === undefined) results.set(name, [entry]);
-        else partitions.push(entry);
+        results.getOrInsertComputed(name, () => []).push({ partitionIndex, errorCode: errorCode(error) });
       };
       const topics: { name: string; partitions: number[] }[] = [];
       for (const { name, partitions } of request.topics) {

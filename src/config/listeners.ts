@@ -110,7 +110,7 @@ function assertDistinctPorts(listeners: readonly Listener[], text: string): void
   const byPort = new Map<number, Listener[]>();
   for (const listener of listeners) {
     if (listener.port === 0) continue;
-    byPort.set(listener.port, [...(byPort.get(listener.port) ?? []), listener]);
+    byPort.getOrInsertComputed(listener.port, () => []).push(listener);
   }
   for (const [port, sharing] of byPort) {
     if (sharing.length === 1) continue;

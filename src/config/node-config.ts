@@ -325,7 +325,7 @@ export class NodeConfig extends BrokerSettings {
     const isSecure = (name: string) => name === 'SSL' || name.startsWith('SASL_');
     if ([...this.controllerListenerNames, ...this.list('listeners').map(listenerName)].some(isSecure)) return map;
     for (const name of this.controllerListenerNames) {
-      if (!map.has(name)) map.set(name, 'PLAINTEXT');
+      map.getOrInsert(name, 'PLAINTEXT');
     }
     return map;
   }

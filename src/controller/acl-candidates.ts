@@ -41,9 +41,7 @@ function* grouped<Acl>(acls: readonly Acl[], keyOf: (acl: Acl) => string): Steps
   const groups = new Map<string, Acl[]>();
   for (const [index, acl] of acls.entries()) {
     if (index % CHEAP_ITEMS_PER_STEP === 0) yield;
-    const group = groups.get(keyOf(acl));
-    if (group === undefined) groups.set(keyOf(acl), [acl]);
-    else group.push(acl);
+    groups.getOrInsertComputed(keyOf(acl), () => []).push(acl);
   }
   return groups;
 }

@@ -156,9 +156,7 @@ class Rack {
 function racksOf(brokers: readonly UsableBroker[], random: SeededRandom): Rack[] {
   const byRack = new Map<string | null, UsableBroker[]>();
   for (const broker of brokers) {
-    const members = byRack.get(broker.rack);
-    if (members === undefined) byRack.set(broker.rack, [broker]);
-    else members.push(broker);
+    byRack.getOrInsertComputed(broker.rack, () => []).push(broker);
   }
   const sorted = [...byRack].sort(([a], [b]) => {
     if (a === null || b === null) return a === b ? 0 : a === null ? -1 : 1;

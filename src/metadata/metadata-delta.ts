@@ -369,11 +369,11 @@ export class MetadataDelta {
 
   #setConfig({ resourceType, resourceName, name, value }: ConfigRecord): void {
     const key = resourceKey(resourceType, resourceName);
-    let config = this.#configs.get(key);
-    if (config === undefined) {
-      config = { resourceType, resourceName, values: new Map(this.#base.configs.resources.get(key) ?? []) };
-      this.#configs.set(key, config);
-    }
+    const config = this.#configs.getOrInsertComputed(key, () => ({
+      resourceType,
+      resourceName,
+      values: new Map(this.#base.configs.resources.get(key) ?? []),
+    }));
     if (value === null) config.values.delete(name);
     else config.values.set(name, value);
   }

@@ -11,8 +11,7 @@ const lookupsInFlight = new Map<string, Parameters<LookupFunction>[2][]>();
  */
 export const coalescedLookup: LookupFunction = (host, options, callback) => {
   const key = JSON.stringify([host, options]);
-  const waiting = lookupsInFlight.get(key) ?? [];
-  lookupsInFlight.set(key, waiting);
+  const waiting = lookupsInFlight.getOrInsertComputed(key, () => []);
   if (waiting.push(callback) > 1) return;
   process.getBuiltinModule('node:dns').lookup(host, options, (...result) => {
     lookupsInFlight.delete(key);

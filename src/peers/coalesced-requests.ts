@@ -78,8 +78,7 @@ export class CoalescedRequests<Item, Result> {
     for (const waiting of this.#waiting.get(brokerId) ?? []) {
       const key = keyOf(waiting.item);
       const unit = unitOf(waiting.item);
-      const known = unitByKey.get(key) ?? unit;
-      unitByKey.set(key, known);
+      const known = unitByKey.getOrInsert(key, unit);
       (known === unit ? now : later).push(waiting);
     }
     return { now, later };

@@ -210,10 +210,8 @@ export class DirectoryReports {
 export function groupByDirectory(assignments: readonly DirectoryAssignment[]) {
   const directories = new Map<Uuid, Map<Uuid, { partitionIndex: number }[]>>();
   for (const { directoryId, topicId, partition } of assignments) {
-    const topics = directories.get(directoryId) ?? new Map<Uuid, { partitionIndex: number }[]>();
-    directories.set(directoryId, topics);
-    const partitions = topics.get(topicId) ?? [];
-    topics.set(topicId, partitions);
+    const topics = directories.getOrInsertComputed(directoryId, () => new Map());
+    const partitions = topics.getOrInsertComputed(topicId, () => []);
     partitions.push({ partitionIndex: partition });
   }
   return [...directories].map(([id, topics]) => ({

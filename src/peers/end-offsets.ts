@@ -61,8 +61,7 @@ export class EndOffsets {
     const client = this.#options.peers.clientOf(brokerId, 'end-offsets');
     if (client === null) return () => outcomeOf('LEADER_NOT_AVAILABLE');
     const byTopic = new Map<string, Set<number>>();
-    for (const { topic, partition } of partitions)
-      byTopic.set(topic, (byTopic.get(topic) ?? new Set<number>()).add(partition));
+    for (const { topic, partition } of partitions) byTopic.getOrInsertComputed(topic, () => new Set()).add(partition);
     const topics = [...byTopic].map(([name, indexes]) => ({
       name,
       partitions: [...indexes].map((partitionIndex) => ({ partitionIndex, timestamp: latestTimestamp })),

@@ -62,14 +62,8 @@ export class RemoteMarkers {
 function byEnd(markers: readonly Marker[]) {
   const ends = new Map<TransactionEnd, Map<string, number[]>>();
   for (const { topic, partition, end } of markers) {
-    let topics = ends.get(end);
-    if (topics === undefined) {
-      topics = new Map();
-      ends.set(end, topics);
-    }
-    const partitions = topics.get(topic);
-    if (partitions === undefined) topics.set(topic, [partition]);
-    else partitions.push(partition);
+    const topics = ends.getOrInsertComputed(end, () => new Map());
+    topics.getOrInsertComputed(topic, () => []).push(partition);
   }
   return Array.from(ends, ([{ committed, ...producer }, topics]) => ({
     ...producer,

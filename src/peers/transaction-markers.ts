@@ -74,8 +74,7 @@ export class TransactionMarkers implements MarkerWriter {
   #failed(target: TopicPartition & { readonly leaderId: number }, end: TransactionEnd, error: ErrorName): void {
     const { clock, logger, remote } = this.#options;
     const nowMs = clock.monotonicMs();
-    const sinceMs = this.#failingSinceMs.get(end) ?? nowMs;
-    this.#failingSinceMs.set(end, sinceMs);
+    const sinceMs = this.#failingSinceMs.getOrInsert(end, nowMs);
     if (!this.#retries.shouldWarn(`${target.leaderId} ${error}`, { sinceMs, nowMs })) return;
 
     logger.warn(`writing a transaction marker has failed for ${RETRY_WARNING_MS / 1000} s; still retrying`, {

@@ -95,11 +95,6 @@ export class NodeRaftTransport implements RaftTransport {
 
   #client(purpose: 'fetch' | 'control', { host, port }: Address): NodeClient {
     const key = `${purpose} ${host}:${port}`;
-    let client = this.#open.get(key);
-    if (client === undefined) {
-      client = this.#clients({ host, port });
-      this.#open.set(key, client);
-    }
-    return client;
+    return this.#open.getOrInsertComputed(key, () => this.#clients({ host, port }));
   }
 }

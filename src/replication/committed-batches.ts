@@ -67,7 +67,7 @@ class UncommittedRanges {
       lastOffset: Number.POSITIVE_INFINITY,
     }));
     for (const range of [...aborted, ...open].reverse()) {
-      if (this.#ranges.get(range.producerId)?.push(range) === undefined) this.#ranges.set(range.producerId, [range]);
+      this.#ranges.getOrInsertComputed(range.producerId, () => []).push(range);
     }
   }
 

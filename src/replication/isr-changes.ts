@@ -168,8 +168,7 @@ export class IsrChanges {
   #topicsOf(sent: Wanted): RequestedTopics {
     const topics = new Map<string, RequestedPartition[]>();
     for (const [partition, { isr, withEpochs }] of sent) {
-      const partitions = topics.get(partition.topicId) ?? [];
-      topics.set(partition.topicId, partitions);
+      const partitions = topics.getOrInsertComputed(partition.topicId, () => []);
       partitions.push({
         partitionIndex: partition.partition,
         leaderEpoch: partition.leaderEpoch,
@@ -194,9 +193,12 @@ class OutcomeLog {
 
   add({ topic, partition }: ChangingPartition, message: string, fields: object): void {
     const key = `${topic} ${message} ${JSON.stringify(fields)}`;
-    const line = this.#lines.get(key);
-    if (line === undefined) this.#lines.set(key, { message, fields: { topic, ...fields }, partitions: [partition] });
-    else line.partitions.push(partition);
+    const line = this.#lines.getOrInsertComputed(key, () => ({
+      message,
+      fields: { topic, ...fields },
+      partitions: [],
+    }));
+    line.partitions.push(partition);
   }
 
   log(logger: Logger): void {

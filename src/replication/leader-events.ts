@@ -66,15 +66,14 @@ export function reportLeaderChanges(
     if (reporterOf({ leader, controllerId: elector?.controllerId() }, image) !== brokerId) continue;
     const comparison = elector?.comparisonOf(changed);
     const key = `${topic.name} ${previous.leader} ${leader} ${cause} ${JSON.stringify(comparison)}`;
-    const change = changes.get(key) ?? {
+    const change = changes.getOrInsertComputed(key, () => ({
       topic: topic.name,
       previousLeader: previous.leader,
       leader,
       cause,
       comparison,
       partitions: [],
-    };
-    changes.set(key, change);
+    }));
     change.partitions.push(partition);
   }
   for (const change of changes.values()) events.report(eventOf(change, allowsUncleanElection));

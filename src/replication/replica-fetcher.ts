@@ -709,9 +709,7 @@ function nameOf({ topic, partition }: Partition): { readonly topic: string; read
 function byTopic(positions: readonly FollowedPosition[]): [string, FollowedPosition[]][] {
   const topics = new Map<string, FollowedPosition[]>();
   for (const position of positions) {
-    const partitions = topics.get(position.topicId);
-    if (partitions === undefined) topics.set(position.topicId, [position]);
-    else partitions.push(position);
+    topics.getOrInsertComputed(position.topicId, () => []).push(position);
   }
   return [...topics];
 }

@@ -167,7 +167,7 @@ export class ShareDelivery {
     const leadership = log.checkLeadership(-1, true);
     if (leadership !== 'NONE') return leadership;
     const share = new SharePartition(this.#dependencies, this.#owner, groupId, log);
-    this.#groups.set(groupId, (this.#groups.get(groupId) ?? new Map()).set(partition.key, share));
+    this.#groups.getOrInsertComputed(groupId, () => new Map()).set(partition.key, share);
     return share;
   }
 }

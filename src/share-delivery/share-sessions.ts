@@ -109,7 +109,7 @@ export class ShareSessions {
       nextEpoch: 1,
       isOpen: true,
     };
-    this.#groups.set(groupId, (this.#groups.get(groupId) ?? new Map()).set(memberId, session));
+    this.#groups.getOrInsertComputed(groupId, () => new Map()).set(memberId, session);
     this.#sessionsOf(connection).add(session);
     this.count++;
     return session;

@@ -71,12 +71,9 @@ export class InternalTopicCreation implements InternalTopics {
   }
 
   create(topic: string): Promise<void> {
-    let creation = this.#inFlight.get(topic);
-    if (creation === undefined) {
-      creation = this.#create(topic).finally(() => this.#inFlight.delete(topic));
-      this.#inFlight.set(topic, creation);
-    }
-    return creation;
+    return this.#inFlight.getOrInsertComputed(topic, () =>
+      this.#create(topic).finally(() => this.#inFlight.delete(topic)),
+    );
   }
 
   async #create(name: string): Promise<void> {

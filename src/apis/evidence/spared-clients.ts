@@ -56,8 +56,7 @@ export class SparedClients {
     // The consumers do retry the error of a Kafka with ZooKeeper.
     if (library === null || (library !== 'kafka-go-writer' && usesZooKeeper)) return;
     const error = usesZooKeeper ? 'LEADER_NOT_AVAILABLE' : 'UNKNOWN_TOPIC_OR_PARTITION';
-    const created = this.#createdByConnection.get(context.connection) ?? new WeakSet();
-    this.#createdByConnection.set(context.connection, created);
+    const created = this.#createdByConnection.getOrInsertComputed(context.connection, () => new WeakSet());
     for (const topic of topics) {
       const habit = isInternalTopic(topic) ? undefined : habits.habitOf(context, topic);
       if (habit === undefined) continue;

@@ -52,8 +52,7 @@ export class RejectedBatches {
   willBeRetried(connection: ConnectionContext, entry: AppendEntry): void {
     const key = keyOf(entry);
     if (key === null) return;
-    const nextSequences = this.#nextSequences.get(connection) ?? new Map<string, number>();
-    this.#nextSequences.set(connection, nextSequences);
+    const nextSequences = this.#nextSequences.getOrInsertComputed(connection, () => new Map());
     nextSequences.set(key, batch.incrementSequence(batch.lastSequence(entry.records!, 0), 1));
     evictOldest(nextSequences, PARTITIONS_PER_CONNECTION_MAX);
   }

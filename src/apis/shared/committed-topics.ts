@@ -70,11 +70,7 @@ export class CommittedTopics {
 
   #add({ name, topicId }: Pick<TopicResult, 'name' | 'topicId'>, partitionIndex: number, error: ErrorName): void {
     const key = this.#useTopicIds ? topicId : name;
-    let entry = this.#results.get(key);
-    if (entry === undefined) {
-      entry = { name, topicId, partitions: [] };
-      this.#results.set(key, entry);
-    }
+    const entry = this.#results.getOrInsertComputed(key, () => ({ name, topicId, partitions: [] }));
     entry.partitions.push({ partitionIndex, errorCode: errorCode(error) });
   }
 }

@@ -108,7 +108,7 @@ function holdersOf(members: readonly AssignedMember[]): Holders {
     for (const { topic, partitions } of assignment) {
       for (const partition of partitions) {
         const key = holderKey(`${clientHost} ${clientId}`, { topic, partition });
-        if (holders.get(key)?.push(memberId) === undefined) holders.set(key, [memberId]);
+        holders.getOrInsertComputed(key, () => []).push(memberId);
       }
     }
   }

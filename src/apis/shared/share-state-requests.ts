@@ -38,8 +38,7 @@ export async function runPerPartition<Partition extends { readonly partition: nu
   const pending = new Map<Uuid, Map<number, Promise<ShareStateResult<Value>>>>();
   function* submit(): Steps<void> {
     for (const { topicId, partitions } of topics) {
-      const ofTopic = pending.get(topicId) ?? new Map<number, Promise<ShareStateResult<Value>>>();
-      pending.set(topicId, ofTopic);
+      const ofTopic = pending.getOrInsertComputed(topicId, () => new Map());
       yield* mapInSteps(partitions, (each) =>
         ofTopic.set(each.partition, run({ groupId, topicId, partition: each.partition }, each)),
       );

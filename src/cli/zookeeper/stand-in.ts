@@ -144,8 +144,9 @@ export class StandIn {
         this.#outdated.delete(socket);
         const request = this.#requests.get(socket)!;
         const { brokers, ...others } = this.#viewFor(request);
-        const ending = endings.get(request.chroot) ?? Buffer.from(`,"brokers":${JSON.stringify(brokers)}}\n`);
-        endings.set(request.chroot, ending);
+        const ending = endings.getOrInsertComputed(request.chroot, () =>
+          Buffer.from(`,"brokers":${JSON.stringify(brokers)}}\n`),
+        );
         socket.cork();
         socket.write(JSON.stringify(others).slice(0, -1));
         socket.write(ending, () => this.#sendViews());

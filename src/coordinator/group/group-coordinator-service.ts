@@ -210,11 +210,9 @@ export class GroupCoordinatorService implements GroupCoordinator, GroupCoordinat
    */
   #removeOffsetsEarly(groupId: string): Promise<unknown>[] {
     return Array.from(this.#deletions, ([topics, early]) => {
-      const removal =
-        early.get(groupId) ??
-        this.#submitTo(this.partitionFor(groupId), { kind: 'topicsDeleted', topics, groupIds: [groupId] });
-      early.set(groupId, removal);
-      return removal;
+      return early.getOrInsertComputed(groupId, () =>
+        this.#submitTo(this.partitionFor(groupId), { kind: 'topicsDeleted', topics, groupIds: [groupId] }),
+      );
     });
   }
 
@@ -458,7 +456,7 @@ export class GroupCoordinatorService implements GroupCoordinator, GroupCoordinat
     const byPartition = new Map<number, string[]>();
     const assign = (groupId: string): void => {
       const partition = this.partitionFor(groupId);
-      if (byPartition.get(partition)?.push(groupId) === undefined) byPartition.set(partition, [groupId]);
+      byPartition.getOrInsertComputed(partition, () => []).push(groupId);
     };
     await runTimeSliced(mapInSteps(groupIds, assign), timeBudget);
     let pending: Promise<readonly DeletedGroup[]>[] = [];

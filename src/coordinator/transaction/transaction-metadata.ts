@@ -210,11 +210,7 @@ export function containsAll(metadata: TransactionMetadata, partitions: readonly 
 function union(known: readonly TopicPartitions[], added: readonly TopicPartitions[]): readonly TopicPartitions[] {
   const byTopic = new Map(known.map(({ topic, partitions }) => [topic, new Set(partitions)]));
   for (const { topic, partitions } of added) {
-    let indexes = byTopic.get(topic);
-    if (indexes === undefined) {
-      indexes = new Set();
-      byTopic.set(topic, indexes);
-    }
+    const indexes = byTopic.getOrInsertComputed(topic, () => new Set());
     for (const index of partitions) indexes.add(index);
   }
   return [...byTopic].map(([topic, partitions]) => ({ topic, partitions: [...partitions] }));

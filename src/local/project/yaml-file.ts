@@ -108,7 +108,7 @@ export class YamlFile {
     }
     const merge = entries.get('<<');
     entries.delete('<<');
-    for (const [name, entry] of entries) if (!merged.has(name)) merged.set(name, entry);
+    for (const [name, entry] of entries) merged.getOrInsert(name, entry);
     if (merge === undefined) return merged;
     for (const each of isSeq(merge.value) ? merge.value.items : [merge.value]) {
       const base = this.#resolved(each);

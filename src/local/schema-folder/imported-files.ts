@@ -84,7 +84,7 @@ function definers(library: readonly FileSchema[]): Map<string, FileSchema[]> {
   for (const file of library) {
     for (const [position, key] of definedBy(file).entries()) {
       const index = position === 0 ? own : nested;
-      if (!index.get(key)?.push(file)) index.set(key, [file]);
+      index.getOrInsertComputed(key, () => []).push(file);
     }
   }
   return new Map([...nested, ...own]);

@@ -112,11 +112,12 @@ export class PushedMetrics {
     const families = new Map<string, MetricFamily>();
     for (const { series } of this.#clients.values()) {
       for (const one of series.values()) {
-        let family = families.get(one.name);
-        if (family === undefined) {
-          family = { name: one.name, kind: one.kind, help: one.help, samples: [] };
-          families.set(one.name, family);
-        }
+        const family = families.getOrInsertComputed(one.name, () => ({
+          name: one.name,
+          kind: one.kind,
+          help: one.help,
+          samples: [],
+        }));
         // Clients may push the same name with different metric types. The first type wins.
         if (family.kind === one.kind) addSamples(family, one);
         else this.#droppedSeries++;

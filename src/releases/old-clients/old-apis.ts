@@ -53,11 +53,7 @@ export function oldApis(services: OldApiServices, refusal: string | null): (curr
       },
     };
   };
-  return (current) => {
-    const api = apis.get(current.apiKey) ?? create(current);
-    apis.set(current.apiKey, api);
-    return api;
-  };
+  return (current) => apis.getOrInsertComputed(current.apiKey, () => create(current));
 }
 
 function translated(api: Api, services: OldApiServices): Api {

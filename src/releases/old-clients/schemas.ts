@@ -22,10 +22,9 @@ const extended = new WeakMap<MessageSchema, MessageSchema>();
 /** Returns a schema that also has the old versions of the message, if there are any. */
 export function withOldVersions<Schema extends MessageSchema>(schema: Schema): Schema {
   if (!APIS_WITH_OLD_VERSIONS.includes(schema.name.replace(/Request$|Response$/, ''))) return schema;
-  const found =
-    extended.get(schema) ??
-    message({ ...schema, versions: `0-${parseVersions(schema.versions).max}`, fields: () => fieldsOf(schema) });
-  extended.set(schema, found);
+  const found = extended.getOrInsertComputed(schema, () =>
+    message({ ...schema, versions: `0-${parseVersions(schema.versions).max}`, fields: () => fieldsOf(schema) }),
+  );
   return found as Schema; // It has all the fields of the original.
 }
 

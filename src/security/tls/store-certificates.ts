@@ -47,7 +47,7 @@ function hasCycle(certificates: readonly X509Certificate[]): boolean {
   for (let count = Number.POSITIVE_INFINITY; rest.length < count;) {
     count = rest.length;
     const bySubject = new Map<string, X509Certificate[]>();
-    for (const each of rest) bySubject.set(keyOf(each.subject), [...(bySubject.get(keyOf(each.subject)) ?? []), each]);
+    for (const each of rest) bySubject.getOrInsertComputed(keyOf(each.subject), () => []).push(each);
     rest = rest.filter((each) => bySubject.get(keyOf(each.issuer))?.some((issuer) => each.checkIssued(issuer)));
   }
   return rest.length > 0;

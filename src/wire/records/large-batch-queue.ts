@@ -30,8 +30,7 @@ export function runLargeBatch<Result>(
 
 /** Calls `run` once fewer than `RUNNING_MAX` others are running for the same `owner`. */
 export async function inLargeBatchQueue<Result>(owner: object, run: () => Promise<Result>): Promise<Result> {
-  const queue = queues.get(owner) ?? { running: 0, waiting: [] };
-  queues.set(owner, queue);
+  const queue = queues.getOrInsertComputed(owner, () => ({ running: 0, waiting: [] }));
   if (queue.running < RUNNING_MAX) queue.running++;
   else await new Promise<void>((resolve) => queue.waiting.push(resolve));
   try {

@@ -46,12 +46,7 @@ export class ClassicGroups {
       this.#groups.delete(groupId);
       return undefined;
     }
-    let group = this.#groups.get(groupId);
-    if (group === undefined) {
-      group = this.#fromPersisted(groupId, persisted);
-      this.#groups.set(groupId, group);
-    }
-    return group;
+    return this.#groups.getOrInsertComputed(groupId, () => this.#fromPersisted(groupId, persisted));
   }
 
   /**

@@ -152,7 +152,7 @@ function assignHeterogeneous({ members, partitionCount }: AssignmentInput): Read
   const sizes = members.map(() => 0);
   const subscribers = new Map<Uuid, number[]>();
   members.forEach(({ topicIds }, index) => {
-    for (const topicId of topicIds) subscribers.set(topicId, [...(subscribers.get(topicId) ?? []), index]);
+    for (const topicId of topicIds) subscribers.getOrInsertComputed(topicId, () => []).push(index);
   });
 
   const owners = new Map([...subscribers.keys()].map((id) => [id, new Array<number>(partitionCount(id)).fill(-1)]));
@@ -213,7 +213,7 @@ function balanceTopic(
   const candidates = bySize(subscribers, sizes);
   const partitionsByOwner = new Map<number, number[]>();
   for (const [partition, owner] of owners.entries())
-    partitionsByOwner.set(owner, [...(partitionsByOwner.get(owner) ?? []), partition]);
+    partitionsByOwner.getOrInsertComputed(owner, () => []).push(partition);
 
   // The loads span all topics, but only a holder of this one can give. At a difference of one, a move would just swap the roles.
   let moved = 0;
@@ -296,7 +296,5 @@ function sameSet(a: ReadonlySet<Uuid>, b: ReadonlySet<Uuid>): boolean {
 }
 
 function add(draft: Draft, topicId: Uuid, partition: number): void {
-  const partitions = draft.get(topicId);
-  if (partitions === undefined) draft.set(topicId, new Set([partition]));
-  else partitions.add(partition);
+  draft.getOrInsertComputed(topicId, () => new Set()).add(partition);
 }

@@ -75,13 +75,12 @@ class PartitionClaims {
     for (const { topic: name, partitions } of wanted) {
       const topic = this.#image.topicsByName.get(name);
       if (topic === undefined) continue;
-      const claimed = this.#claimed.get(name) ?? new Set();
-      this.#claimed.set(name, claimed);
+      const claimed = this.#claimed.getOrInsertComputed(name, () => new Set());
       for (const partition of partitions) {
         // The topic may have been created again with fewer partitions.
         if (!topic.partitions.has(partition)) continue;
         if (claimed.has(partition)) this.hasConflict = true;
-        else granted.set(topic.topicId, (granted.get(topic.topicId) ?? new Map()).set(partition, this.#epoch));
+        else granted.getOrInsertComputed(topic.topicId, () => new Map()).set(partition, this.#epoch);
         claimed.add(partition);
       }
     }

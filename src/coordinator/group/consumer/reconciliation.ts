@@ -120,9 +120,7 @@ function withoutUnsubscribed(member: ConsumerMember, input: ReconciliationInput)
 }
 
 function put(held: Map<Uuid, Map<number, number>>, topicId: Uuid, partition: number, epoch: number): void {
-  const partitions = held.get(topicId);
-  if (partitions === undefined) held.set(topicId, new Map([[partition, epoch]]));
-  else partitions.set(partition, epoch);
+  held.getOrInsertComputed(topicId, () => new Map()).set(partition, epoch);
 }
 
 /** Whether the client owns any of the revoked partitions. If it did not report its partitions, assume that it does. */

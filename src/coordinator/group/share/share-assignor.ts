@@ -41,7 +41,7 @@ export function assignShares(
     for (const [index, slots] of assignPool(pool).entries()) {
       const target = targets.get(pool.members[index]!.memberId)!;
       for (const { topicId, partition } of slots) {
-        target.set(topicId, (target.get(topicId) ?? new Set<number>()).add(partition));
+        target.getOrInsertComputed(topicId, () => new Set()).add(partition);
       }
     }
   }
@@ -60,8 +60,9 @@ function poolsOf(members: readonly ShareMemberToAssign[], topics: readonly Share
     const indexes = subscribers.get(topic.topicName)!;
     if (indexes.length === 0 || topic.partitions.length === 0) continue;
     const key = indexes.join();
-    if (!pools.has(key)) pools.set(key, { members: indexes.map((index) => members[index]!), topics: [] });
-    pools.get(key)!.topics.push(topic);
+    pools
+      .getOrInsertComputed(key, () => ({ members: indexes.map((index) => members[index]!), topics: [] }))
+      .topics.push(topic);
   }
   return pools.values();
 }

@@ -207,8 +207,9 @@ function existing(topics: readonly NamedPartitions[], image: MetadataImage): Sha
     if (topic === undefined) continue;
     for (const partition of partitions) {
       if (!topic.partitions.has(partition)) continue;
-      if (!found.has(topicName)) found.set(topicName, { topicId: topic.topicId, partitions: new Set() });
-      found.get(topicName)!.partitions.add(partition);
+      found
+        .getOrInsertComputed(topicName, () => ({ topicId: topic.topicId, partitions: new Set() }))
+        .partitions.add(partition);
     }
   }
   return [...found].map(([topicName, { topicId, partitions }]) => ({

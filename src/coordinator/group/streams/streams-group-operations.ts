@@ -37,14 +37,13 @@ const knownReaders = new WeakMap<Topology, ReadonlyMap<string, string>>();
 
 /** Returns, for each input topic, the id of the first subtopology that reads it. */
 function readersOf(topology: Topology): ReadonlyMap<string, string> {
-  let readers = knownReaders.get(topology);
-  if (readers === undefined) {
-    readers = new Map(
-      topology.subtopologies
-        .toReversed()
-        .flatMap((each) => inputTopicsOf(each).map((topic) => [topic, each.subtopologyId] as const)),
-    );
-    knownReaders.set(topology, readers);
-  }
-  return readers;
+  return knownReaders.getOrInsertComputed(
+    topology,
+    () =>
+      new Map(
+        topology.subtopologies
+          .toReversed()
+          .flatMap((each) => inputTopicsOf(each).map((topic) => [topic, each.subtopologyId] as const)),
+      ),
+  );
 }

@@ -43,7 +43,7 @@ export function* listedTasks(lists: TaskLists): Generator<[TaskId, TaskRole]> {
 /** If a task is listed in several roles, the first role in `TASK_ROLES` applies. */
 export function tasksFromLists(lists: TaskLists): Tasks {
   const tasks = new Map<TaskId, TaskRole>();
-  for (const [task, role] of listedTasks(lists)) if (!tasks.has(task)) tasks.set(task, role);
+  for (const [task, role] of listedTasks(lists)) tasks.getOrInsert(task, role);
   return tasks;
 }
 

@@ -82,10 +82,10 @@ export class CopyWriter {
       if (progress.newTarget === 'created' && (await this.#keepOldRecords(copies, nameOf)))
         progress.newTarget = 'unlimited';
       const kind = `${compression} ${partitioner}`;
-      const producer =
-        this.#producers.get(kind) ??
-        new Producer(session, { compression, partitioner, isStreaming: true, omitsPositions: true });
-      this.#producers.set(kind, producer);
+      const producer = this.#producers.getOrInsertComputed(
+        kind,
+        () => new Producer(session, { compression, partitioner, isStreaming: true, omitsPositions: true }),
+      );
       await producer.send({ topic: to, records: copies, nameOf });
     } else {
       const checks = checkRecords(this.#preview, copies, { compression, nameOf, nowMs: session.clock.nowMs() });

@@ -137,10 +137,10 @@ const zoneFormats = new Map<string, Intl.DateTimeFormat>();
 function zoneFormat(timeZone: string): Intl.DateTimeFormat {
   if (zoneFormats.size > ZONES_MAX) zoneFormats.clear();
   try {
-    const format =
-      zoneFormats.get(timeZone) ?? new Intl.DateTimeFormat('en-US', { timeZone, timeZoneName: 'longOffset' });
-    zoneFormats.set(timeZone, format);
-    return format;
+    return zoneFormats.getOrInsertComputed(
+      timeZone,
+      () => new Intl.DateTimeFormat('en-US', { timeZone, timeZoneName: 'longOffset' }),
+    );
   } catch {
     return fail('a time zone must be a name such as "Europe/Oslo" or an offset such as "+02:00"');
   }

@@ -77,8 +77,7 @@ export function* planBatches(
     if (batch === undefined || batch.bytes + bytes > batchBytes || batch.headerCount + headerCount > BATCH_HEADERS) {
       batch = { indexes: [], bytes: RECORD_BATCH_OVERHEAD, headerCount: 0 };
       openBatches[partition] = batch;
-      if (!plan.has(partition)) plan.set(partition, []);
-      plan.get(partition)!.push(batch);
+      plan.getOrInsertComputed(partition, () => []).push(batch);
     }
     batch.indexes.push(index);
     batch.bytes += bytes;

@@ -232,8 +232,7 @@ export class Producer {
 
   async #place({ name, metadata }: TargetTopic, records: readonly EncodedRecord[]): Promise<PlacedRecords> {
     if (this.#partitioner !== undefined) return { records, partitioner: this.#partitioner };
-    if (!this.#placers.has(name)) this.#placers.set(name, new KeyPlacer(this.#session));
-    return this.#placers.get(name)!.place(metadata, records);
+    return this.#placers.getOrInsertComputed(name, () => new KeyPlacer(this.#session)).place(metadata, records);
   }
 
   #newIdentity(inputs: readonly TopicRecords[]): Promise<ProducerIdentity> {
@@ -319,7 +318,7 @@ export class Producer {
     const byTopic = new Map<string, Map<number, Queue>>();
     for (const queue of queues) {
       const { topic } = queue.input;
-      byTopic.set(topic, (byTopic.get(topic) ?? new Map()).set(queue.partition, queue));
+      byTopic.getOrInsertComputed(topic, () => new Map()).set(queue.partition, queue);
     }
     const topicData = [...byTopic].map(([name, partitions]) => ({
       name,

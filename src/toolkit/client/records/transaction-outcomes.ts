@@ -28,8 +28,7 @@ export class TransactionOutcomes {
       const type = markerIn(batch);
       if (type === null) continue;
       const producerId = header.producerId(batch, 0);
-      const markers = this.#markers.get(producerId) ?? [];
-      this.#markers.set(producerId, markers);
+      const markers = this.#markers.getOrInsertComputed(producerId, () => []);
       const last = markers.at(-1);
       if (last?.type === type) last.offset = offset;
       else markers.push({ offset, type });

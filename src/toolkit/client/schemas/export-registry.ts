@@ -156,9 +156,7 @@ export class RegistryExporter {
       // A mode changes no id and no verdict, and some registries show it only to administrators.
       if (!UNSUPPORTED.includes(status) && !(kind === 'mode' && status === 403)) this.#requirePartial(what, error);
       const cause = `The registry responded with status ${status}, so the export lacks the ${kind} of`;
-      const names = this.#unreadSettings.get(cause) ?? [];
-      names.push(name);
-      this.#unreadSettings.set(cause, names);
+      this.#unreadSettings.getOrInsertComputed(cause, () => []).push(name);
       return null;
     }
   }

@@ -97,10 +97,9 @@ export class EventView {
   }
 
   #isHarmlessWord(word: string): boolean {
-    const isHarmless =
-      this.#harmlessWords.get(word) ?? RESOURCE_TYPES.every((type) => mayDescribe(this.#permissions, [type, word]));
-    this.#harmlessWords.set(word, isHarmless);
-    return isHarmless;
+    return this.#harmlessWords.getOrInsertComputed(word, () =>
+      RESOURCE_TYPES.every((type) => mayDescribe(this.#permissions, [type, word])),
+    );
   }
 }
 

@@ -182,6 +182,6 @@ const NOTES_BY_MEMBER = new WeakMap<readonly MemberNote[], ReadonlyMap<unknown, 
 
 /** Returns the member's latest note. */
 export function noteOf({ notes }: GroupCase, memberId: unknown): MemberNote | undefined {
-  if (!NOTES_BY_MEMBER.has(notes)) NOTES_BY_MEMBER.set(notes, new Map(notes.map((note) => [note.memberId, note])));
-  return NOTES_BY_MEMBER.get(notes)!.get(memberId);
+  const byId = NOTES_BY_MEMBER.getOrInsertComputed(notes, () => new Map(notes.map((note) => [note.memberId, note])));
+  return byId.get(memberId);
 }

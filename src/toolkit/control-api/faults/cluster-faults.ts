@@ -55,7 +55,7 @@ export async function listFaults(session: Session): Promise<FaultStatus[]> {
 async function reportsByFault({ cluster }: Session): Promise<FaultReport[][]> {
   const byId = new Map<string, FaultReport[]>();
   for (const report of (await callMembers(cluster, reportFaults, null)).flat()) {
-    byId.set(report.id, [...(byId.get(report.id) ?? []), report]);
+    byId.getOrInsertComputed(report.id, () => []).push(report);
   }
   return [...byId.values()];
 }

@@ -42,8 +42,7 @@ export function nearerMiss(rule: FaultRule, request: SeenRequest, best: NearMiss
   const known = new Map(keys.map((key) => [key, new Map<unknown, number>()]));
   const distanceIn = (subject: Subject, key: SubjectKey): number => {
     const [distances, actual] = [known.get(key)!, subject[key]];
-    if (!distances.has(actual)) distances.set(actual, distanceOf(key, rule[key], actual));
-    return distances.get(actual)!;
+    return distances.getOrInsertComputed(actual, () => distanceOf(key, rule[key], actual));
   };
   for (const subject of request.subjects()) {
     const total = ofRequest + sum(keys.map((key) => distanceIn(subject, key)));

@@ -25,8 +25,7 @@ export class ConsoleFiles {
   readonly #bodies = new Map<ConsoleFile, Buffer>();
 
   get(name: ConsoleFile): Document {
-    const body = this.#bodies.get(name) ?? read(name);
-    this.#bodies.set(name, body);
+    const body = this.#bodies.getOrInsertComputed(name, () => read(name));
     const headers = {
       'content-type': CONTENT_TYPES[name],
       'content-security-policy': POLICY,

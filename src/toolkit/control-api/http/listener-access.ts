@@ -26,8 +26,10 @@ export class ListenerAccess implements HttpAccess {
     const { listenerName, securityProtocol, clientAddress, localHost } = peer;
     const connection = { listenerName, securityProtocol, clientAddress, localHost };
     if (!usesSasl(securityProtocol)) return { ...connection, principal: peer.principal };
-    const login = this.#logins.get(listenerName) ?? new HttpLogin(this.#sasl(listenerName)!, this.#node.random);
-    this.#logins.set(listenerName, login);
+    const login = this.#logins.getOrInsertComputed(
+      listenerName,
+      () => new HttpLogin(this.#sasl(listenerName)!, this.#node.random),
+    );
     const { principal, expiresAtMs } = await login.identityOf({
       authorization: request.headers.authorization,
       signal: disconnected,

@@ -50,8 +50,7 @@ export class PeerLinks {
     timeoutMs: number | undefined,
   ): Promise<ValueOf<typeof linkResponse>> {
     const key = `${address.host} ${address.port}`;
-    const idle = this.#idle.get(key) ?? [];
-    this.#idle.set(key, idle);
+    const idle = this.#idle.getOrInsertComputed(key, () => []);
     const client = idle.pop() ?? this.#connect(address);
     let response: ValueOf<typeof linkResponse>;
     try {

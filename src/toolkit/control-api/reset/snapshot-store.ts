@@ -67,8 +67,7 @@ export class SnapshotStore {
   list(): Snapshot[] {
     return [...this.#snapshots].flatMap(([id, snapshot]) => {
       if (id === STARTUP_ID) return [];
-      const summary = this.#summaries.get(snapshot) ?? summaryOf(id, snapshot);
-      this.#summaries.set(snapshot, summary);
+      const summary = this.#summaries.getOrInsertComputed(snapshot, () => summaryOf(id, snapshot));
       return [summary];
     });
   }

@@ -45,7 +45,7 @@ export async function startupSnapshot(cluster: HeldCluster): Promise<StoredSnaps
   const shapes = [...oldest!.topics, ...topics.map((spec) => ({ ...spec, configs: Object.fromEntries(spec.configs) }))];
   const byName = new Map<string, StoredTopic>();
   for (const topic of [...(from?.topics ?? []), ...shapes.map((shape) => topicOf(home, shape))]) {
-    if (!byName.has(topic.name)) byName.set(topic.name, topic);
+    byName.getOrInsert(topic.name, topic);
   }
   for (const seed of seeds) {
     const name = seed.topic;

@@ -86,7 +86,7 @@ export class FolderReport {
   }
 
   #skip(path: string, reason: string): void {
-    if (!this.#skipped.get(reason)?.push(path)) this.#skipped.set(reason, [path]);
+    this.#skipped.getOrInsertComputed(reason, () => []).push(path);
   }
 }
 

@@ -142,7 +142,7 @@ function namesOf({ given: { type, subject, path }, defined }: Entry<StartupSchem
 
 function indexed<T>(items: readonly T[], keysOf: (item: T) => string[]): Map<string, T[]> {
   const index = new Map<string, T[]>();
-  for (const item of items) for (const key of keysOf(item)) if (!index.get(key)?.push(item)) index.set(key, [item]);
+  for (const item of items) for (const key of keysOf(item)) index.getOrInsertComputed(key, () => []).push(item);
   return index;
 }
 

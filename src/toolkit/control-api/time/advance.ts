@@ -124,7 +124,7 @@ class Advances {
       const byLeader = new Map<number, number[]>();
       for (const partition of remaining) {
         const leader = partitionsNow()?.get(partition)?.leader;
-        if (leader !== undefined) byLeader.set(leader, [...(byLeader.get(leader) ?? []), partition]);
+        if (leader !== undefined) byLeader.getOrInsertComputed(leader, () => []).push(partition);
       }
       const calls = [...byLeader].map(
         async ([leader, partitions]) =>

@@ -112,7 +112,7 @@ class Comparison {
       if (branch.kind === 'record')
         for (const alias of branch.fields.flatMap(({ aliases }) => aliases)) keys.push(`field ${alias}`);
       this.#work.spend(keys.length, 0);
-      for (const key of keys) if (index.get(key)?.push(position) === undefined) index.set(key, [position]);
+      for (const key of keys) index.getOrInsertComputed(key, () => []).push(position);
     }
     this.#unions.set(union, index);
     return index;

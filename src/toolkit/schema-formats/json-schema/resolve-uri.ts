@@ -46,7 +46,7 @@ export class ResourceIndex {
     const base = rootOf(document).uri;
     const documents = new Set([document]);
     for (const { references, resources } of documents) {
-      for (const [uri, resource] of resources) if (!index.has(uri)) index.set(uri, resource);
+      for (const [uri, resource] of resources) index.getOrInsert(uri, resource);
       for (const [name, referenced] of references) {
         const { address } = splitUri(name);
         for (const key of [address, absoluteUri(address, { base })]) {

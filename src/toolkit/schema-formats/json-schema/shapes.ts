@@ -33,12 +33,7 @@ export class Shapes {
   of(content: Shape | SchemaNode): Shape {
     if ('kind' in content) return content;
     const node = resolved(content);
-    let shape = this.#shapes.get(node);
-    if (shape === undefined) {
-      shape = shapeOf(node);
-      this.#shapes.set(node, shape);
-    }
-    return shape;
+    return this.#shapes.getOrInsertComputed(node, () => shapeOf(node));
   }
 
   describe({ label, content }: Part): string {

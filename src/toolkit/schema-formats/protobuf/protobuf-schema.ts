@@ -114,7 +114,7 @@ class ProtobufSchema implements ParsedSchema {
       for (const { name, schema } of referrer.#references) {
         const referenced = ProtobufSchema.#of(schema);
         schemas.add(referenced);
-        if (!files.has(name)) files.set(name, referenced.#file);
+        files.getOrInsert(name, referenced.#file);
       }
     }
     return files;

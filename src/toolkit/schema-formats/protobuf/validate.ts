@@ -57,8 +57,7 @@ function checkFile(file: LinkedFile): void {
   for (const field of file.fields.values()) {
     const problem = fieldProblem(field) ?? (isProto3 ? proto3Problem(field) : null);
     if (problem !== null) throw new SchemaError(`The field ${field.fullName} ${problem}.`);
-    if (field.extendee !== null && !extensions.get(field.extendee)?.push(field))
-      extensions.set(field.extendee, [field]);
+    if (field.extendee !== null) extensions.getOrInsertComputed(field.extendee, () => []).push(field);
   }
   for (const [extendee, fields] of extensions) checkExtensions(extendee, fields);
 }

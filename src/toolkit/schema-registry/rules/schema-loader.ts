@@ -79,8 +79,7 @@ export class SchemaLoader {
         if (depth + (heights.get(target) ?? 0) >= REFERENCE_DEPTH_MAX) {
           throw new SchemaError(`The references form a cycle, or a chain of more than ${REFERENCE_DEPTH_MAX} schemas.`);
         }
-        const below = heights.get(target) ?? visit(target.subject, target.content, depth + 1);
-        heights.set(target, below);
+        const below = heights.getOrInsertComputed(target, () => visit(target.subject, target.content, depth + 1));
         height = Math.max(height, below + 1);
       }
       return height;

@@ -65,13 +65,12 @@ export function assignTasks(input: TaskAssignmentInput): ReadonlyMap<string, Tas
   const assignment = new Map<string, Tasks>();
   // Ties go to the earlier member, so sorting makes the result independent of the order of the joins.
   for (const each of input.members.toSorted((a, b) => (a.memberId < b.memberId ? -1 : 1))) {
-    const process = processesById.get(each.processId) ?? {
+    const process = processesById.getOrInsertComputed(each.processId, () => ({
       index: processesById.size,
       members: [],
       taskCount: 0,
       idlest: 0,
-    };
-    processesById.set(each.processId, process);
+    }));
     const member: Member = { process, tasks: new Map() };
     process.members.push(member);
     assignment.set(each.memberId, member.tasks);

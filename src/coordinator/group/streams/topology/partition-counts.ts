@@ -61,7 +61,7 @@ function propagateCounts(
   const visits = new MinHeap<number>((a, b) => a - b);
   subtopologies.forEach(({ sourceTopics, repartitionSourceTopics }, position) => {
     for (const { name } of repartitionSourceTopics) {
-      if (readers.get(name)?.push(position) === undefined) readers.set(name, [position]);
+      readers.getOrInsertComputed(name, () => []).push(position);
     }
     if (sourceTopics.length > 0 || repartitionSourceTopics.some(({ name }) => counts.has(name))) visits.push(position);
   });
