@@ -1,8 +1,9 @@
+/// <reference lib="es2026.error" />
 /** Converts a caught value, which may be anything, to text or to an Error. */
 
 /** Under Jest, an OttlaError and what a callback throws inherit from the test's own Error class. */
 function isError(error: unknown): error is Error {
-  return error instanceof Error || Object.prototype.toString.call(error) === '[object Error]';
+  return error instanceof Error || Error.isError(error);
 }
 
 export function errorMessage(error: unknown): string {

@@ -2,7 +2,9 @@
  * Implements `ottla start --detach`. The CLI process forks itself with the same arguments, and the child reports over
  * IPC when it serves. Until then, the child does not outlive its parent.
  */
+
 import type { ChildProcess } from 'node:child_process';
+import { convertProcessSignalToExitCode } from 'node:util';
 import { printable } from '../../base/printable.ts';
 import { sleep } from '../../base/sleep.ts';
 import { systemClock, systemTimer } from '../../base/system.ts';
@@ -14,7 +16,7 @@ import type { StartPlan } from '../../local/start/plan.ts';
 import { sourcesOf } from '../../local/start/plan-config.ts';
 import { type Announce, printBanner, REINSTALL_ADVICE } from '../banner.ts';
 import { openOutput, STDERR } from '../descriptor-output.ts';
-import { exitAfterSignal, exitCodeOfSignal } from '../run/signal-exit.ts';
+import { exitAfterSignal } from '../run/signal-exit.ts';
 import { firstAddress } from '../running-brokers.ts';
 import { notify } from '../start-flags.ts';
 import { onStopSignals } from '../stop-signals.ts';
@@ -155,5 +157,5 @@ function reportFailure({ exitCode, signalCode }: ChildProcess, folder: LogFolder
     const ending = signalCode === null ? 'was stopped' : `received ${signalCode}`;
     notify(`the broker ${ending} before it served. Its log is ${printable(folder.startLog)}.`);
   }
-  process.exitCode = signalCode === null ? exitCode || 1 : exitCodeOfSignal(signalCode);
+  process.exitCode = signalCode === null ? exitCode || 1 : convertProcessSignalToExitCode(signalCode);
 }

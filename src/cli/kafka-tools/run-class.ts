@@ -1,6 +1,6 @@
 /** `kafka-run-class`, which runs the command whose script starts the given Java class. */
 import { once } from 'node:events';
-import { constants } from 'node:os';
+import { convertProcessSignalToExitCode } from 'node:util';
 import { startNodeChild } from '../../io/node-child.ts';
 import { STOP_SIGNALS } from '../stop-signals.ts';
 import { MISSING_SCRIPTS, refuseScript } from './missing-scripts.ts';
@@ -77,5 +77,5 @@ async function runCommand(args: readonly string[]): Promise<number> {
   const child = startNodeChild(process.argv[1]!, args, { stdio: 'inherit' });
   for (const signal of STOP_SIGNALS) process.on(signal, () => child.kill(signal));
   const [code, signal] = (await once(child, 'exit')) as [number | null, NodeJS.Signals];
-  return code ?? 128 + constants.signals[signal];
+  return code ?? convertProcessSignalToExitCode(signal);
 }

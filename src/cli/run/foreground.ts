@@ -2,13 +2,14 @@
  * Runs a command with this process's streams and signals. On a terminal, the command stays in this process group, so
  * that /dev/tty and job control work. Otherwise it gets a group of its own.
  */
+
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { closeSync, openSync } from 'node:fs';
+import { convertProcessSignalToExitCode } from 'node:util';
 import { systemClock, systemTimer } from '../../base/system.ts';
 import { STOP_SIGNALS } from '../stop-signals.ts';
 import { type Child, IS_WINDOWS, ProcessTree, type Start } from './process-tree.ts';
-import { exitCodeOfSignal } from './signal-exit.ts';
 import { WatchedChild } from './watched-child.ts';
 
 /** How long processes may take to shut down before they are killed. */
@@ -55,7 +56,7 @@ export async function runInForeground(words: readonly string[], env: NodeJS.Proc
     tree.signal('SIGTERM', ({ ignoresInterrupt }) => receivedByAll.size === 0 || ignoresInterrupt);
   }
   tree.release();
-  return code ?? exitCodeOfSignal(signal);
+  return code ?? convertProcessSignalToExitCode(signal);
 }
 
 function hasTerminal(): boolean {

@@ -1,6 +1,7 @@
 /** Runs `ottla run`. Standard input and standard output belong to the user's command. */
 
 import { isatty } from 'node:tty';
+import { convertProcessSignalToExitCode } from 'node:util';
 import { errorMessage, errorStack } from '../../base/error-text.ts';
 import { OttlaError } from '../../base/ottla-error.ts';
 import { printable } from '../../base/printable.ts';
@@ -21,7 +22,7 @@ import { prepareForLoad } from '../process-tuning.ts';
 import { STOP_SIGNALS } from '../stop-signals.ts';
 import { type Usage, watchForClients } from './client-watch.ts';
 import { runInForeground } from './foreground.ts';
-import { exitAfterSignal, exitCodeOfSignal } from './signal-exit.ts';
+import { exitAfterSignal } from './signal-exit.ts';
 import { printShortcutMode, startTemporaryBroker, type TemporaryBroker } from './temporary-broker.ts';
 
 const NO_CONSOLE = 'this broker has no console. Add --http, and do not set ottla.http.enable to false.';
@@ -78,7 +79,7 @@ export async function runWithBroker(command: RunCommand): Promise<never> {
   if (usage === 'client') await broker.warnOfSparedClients();
   else report(unusedWarning(broker, usage));
 
-  if (received !== undefined && code === exitCodeOfSignal(received)) exitAfterSignal(received);
+  if (received !== undefined && code === convertProcessSignalToExitCode(received)) exitAfterSignal(received);
   process.exit(code);
 }
 

@@ -1,14 +1,10 @@
 /** How `run` and `check` end after a signal. Unlike death by the signal, an exit removes the temporary files. */
 import { spawnSync } from 'node:child_process';
-import { constants } from 'node:os';
+import { convertProcessSignalToExitCode } from 'node:util';
 import { IS_WINDOWS, readOrEmpty } from './process-tree.ts';
 
 /** These are the shells, and npm, which passes the signal on to its own shell. */
 const SHELL = /(^-?|\/)((ba|da|a|z|m?k|t?c|fi)?sh|npm)\b/;
-
-export function exitCodeOfSignal(signal: NodeJS.Signals): number {
-  return 128 + constants.signals[signal];
-}
 
 /**
  * At Ctrl-C, a shell ends its script or loop only if its child died of SIGINT, which it reports as code 130 too. Other
@@ -19,7 +15,7 @@ export function exitAfterSignal(signal: NodeJS.Signals): never {
     // This listener is the last one, so the files are gone when it runs.
     process.on('exit', () => process.removeAllListeners(signal).kill(process.pid, signal));
   }
-  process.exit(exitCodeOfSignal(signal));
+  process.exit(convertProcessSignalToExitCode(signal));
 }
 
 function parentName(): string {

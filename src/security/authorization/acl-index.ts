@@ -113,13 +113,13 @@ export class AclIndex {
 
   #add(acl: AclBinding): void {
     this.#hostRanges.count(acl.host, 1);
-    const index = this.#types.getOrInsertComputed(acl.resourceType, newTypeIndex);
+    const index = entryOf(this.#types, acl.resourceType, newTypeIndex);
     const patterns = patternsOf(index, acl);
     if (isPrefixed(acl) && !patterns.has(acl.resourceName)) countPrefix(index, acl.resourceName, 1);
     const key = subjectKeyOf(acl);
-    const ofPattern = patterns.getOrInsertComputed(acl.resourceName, (): PatternAcls => new Map());
+    const ofPattern = entryOf(patterns, acl.resourceName, (): PatternAcls => new Map());
     ofPattern.set(key, [...(ofPattern.get(key) ?? []), acl]);
-    index.bySubject.getOrInsertComputed(key, () => new Set<AclBinding>()).add(acl);
+    entryOf(index.bySubject, key, () => new Set<AclBinding>()).add(acl);
   }
 
   #remove(acl: AclBinding): void {

@@ -240,12 +240,8 @@ function stringified(content: unknown): string {
   try {
     return JSON.stringify(content);
   } catch {
-    // JSON.stringify refuses a bigint. Each one is written as a marked string, whose quotes are then removed.
-    const rest = JSON.stringify(content, (_name, item) => (typeof item === 'bigint' ? null : item));
-    let mark = 'bigint:';
-    while (rest.includes(mark)) mark += ':';
-    const text = JSON.stringify(content, (_name, item) => (typeof item === 'bigint' ? `${mark}${item}` : item));
-    return text.replace(new RegExp(`"${mark}(-?\\d+)"`, 'g'), '$1');
+    // JSON.stringify refuses a bigint, and a replacer would slow down all other values.
+    return JSON.stringify(content, (_name, item) => (typeof item === 'bigint' ? JSON.rawJSON(String(item)) : item));
   }
 }
 
