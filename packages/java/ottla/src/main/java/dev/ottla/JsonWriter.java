@@ -19,25 +19,18 @@ final class JsonWriter {
   }
 
   private void value(Object value) {
-    if (value == null || value instanceof Boolean) {
-      out.append(value);
-    } else if (value instanceof Number number && Double.isFinite(number.doubleValue())) {
-      out.append(number);
-    } else if (value instanceof Duration duration) {
-      out.append(duration.toMillis());
-    } else if (value instanceof Instant instant) {
-      out.append(instant.toEpochMilli());
-    } else if (value instanceof byte[] bytes) {
+    switch (value) {
+      case null -> out.append("null");
+      case Boolean flag -> out.append(flag);
+      case Number number when Double.isFinite(number.doubleValue()) -> out.append(number);
+      case Duration duration -> out.append(duration.toMillis());
+      case Instant instant -> out.append(instant.toEpochMilli());
       // Inside a value that a schema encodes, the broker replaces this object with the format's own form of bytes.
-      object(Map.of("$ottlaBytes", Base64.getEncoder().encodeToString(bytes)));
-    } else if (value instanceof Fields builder) {
-      object(builder.toJson());
-    } else if (value instanceof Map<?, ?> fields) {
-      object(fields);
-    } else if (value instanceof Iterable<?> items) {
-      array(items);
-    } else {
-      string(value.toString());
+      case byte[] bytes -> object(Map.of("$ottlaBytes", Base64.getEncoder().encodeToString(bytes)));
+      case Fields builder -> object(builder.toJson());
+      case Map<?, ?> fields -> object(fields);
+      case Iterable<?> items -> array(items);
+      default -> string(value.toString());
     }
   }
 
