@@ -97,7 +97,8 @@ export function lockRefusalMessage(directory: string, lockPath: string, { holder
   );
 }
 
-export interface FileHandle {
+/** Declare a handle with `using` only for reading. If a write and the close both failed, their error codes would be lost. */
+export interface FileHandle extends Disposable {
   readonly path: string;
   size(): number;
   /** Writes all buffers consecutively, starting at `position`. */

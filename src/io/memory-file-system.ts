@@ -277,6 +277,10 @@ class MemoryFileHandle implements FileHandle {
     this.#open = false;
     this.#file.release();
   }
+
+  [Symbol.dispose](): void {
+    this.close();
+  }
 }
 
 function parts(path: string): string[] {

@@ -238,6 +238,10 @@ class NodeFileHandle implements FileHandle {
   close(): void {
     fs.closeSync(this.#descriptor);
   }
+
+  [Symbol.dispose](): void {
+    this.close();
+  }
 }
 
 function totalSize(buffers: readonly Uint8Array[], countMax: number): number {

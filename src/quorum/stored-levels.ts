@@ -70,23 +70,19 @@ export class StoredLevels {
 
   #readSegment(baseOffset: Offset, from: Offset): void {
     const place = new SegmentPlace(this.#logDirectory, baseOffset);
-    const handle = this.#fileSystem.open(place.path(LOG_SUFFIX), 'read');
-    try {
-      const size = handle.size();
-      const scanFrom = (start: FilePosition): FilePosition =>
-        scanBatches(handle, start, size, (buffer, position, at) => {
-          // After a crash the index may be stale, and point past the wanted batch.
-          if (at === start && start > 0 && header.baseOffset(buffer, position) > from) return false;
-          if (isNoOpBatch(buffer, position)) return true;
-          return header.nextOffset(buffer, position) <= from || this.#addBatch(buffer, position);
-        });
-      const indexed =
-        from > baseOffset ? ifReadable(() => new OffsetIndex(this.#fileSystem, place, true).lookup(from)) : 0;
-      const start = indexed ?? 0;
-      if (scanFrom(start) === start && start > 0) scanFrom(0);
-    } finally {
-      handle.close();
-    }
+    using handle = this.#fileSystem.open(place.path(LOG_SUFFIX), 'read');
+    const size = handle.size();
+    const scanFrom = (start: FilePosition): FilePosition =>
+      scanBatches(handle, start, size, (buffer, position, at) => {
+        // After a crash the index may be stale, and point past the wanted batch.
+        if (at === start && start > 0 && header.baseOffset(buffer, position) > from) return false;
+        if (isNoOpBatch(buffer, position)) return true;
+        return header.nextOffset(buffer, position) <= from || this.#addBatch(buffer, position);
+      });
+    const indexed =
+      from > baseOffset ? ifReadable(() => new OffsetIndex(this.#fileSystem, place, true).lookup(from)) : 0;
+    const start = indexed ?? 0;
+    if (scanFrom(start) === start && start > 0) scanFrom(0);
   }
 
   /** Returns false for a damaged batch, at which recovery truncates the log. */

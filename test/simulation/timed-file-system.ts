@@ -102,6 +102,7 @@ export class TimedFileSystem implements FileSystem {
       },
       syncSync: () => this.#blockingSync(() => file.syncSync()),
       close: () => file.close(),
+      [Symbol.dispose]: () => file.close(),
     };
   }
 

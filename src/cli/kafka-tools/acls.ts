@@ -130,27 +130,23 @@ async function add({ options, output, connect }: ToolContext): Promise<void> {
 async function remove({ options, output, streams, connect }: ToolContext): Promise<void> {
   const wanted = entriesByPattern(options);
   const { session } = await connect();
-  const input = options.has('force') ? null : createInterface({ input: streams.stdin });
+  using input = options.has('force') ? null : createInterface({ input: streams.stdin });
   const replies = input?.[Symbol.asyncIterator]();
-  try {
-    for (const [pattern, entries] of wanted) {
-      if (replies !== undefined) {
-        const change = entries.length === 0 ? 'delete all ACLs for' : `remove ACLs: \n ${entryLines(entries)} from`;
-        await output.print(`Are you sure you want to ${change} resource filter \`${patternText(pattern)}\`? (y/n)\n`);
-        const reply = await replies.next();
-        if (reply.done === true)
-          throw new ToolError('The input ended without a reply. Add --force to skip the question.');
-        if (reply.value.trim().toLowerCase() !== 'y') continue;
-      }
-      const isNamed = (acl: Acl): boolean => entries.length === 0 || entries.some((entry) => isSameEntry(entry, acl));
-      const stored = await listAcls(session, {});
-      await removeAcls(
-        session,
-        stored.filter((acl) => selects(pattern, acl) && isNamed(acl)),
-      );
+  for (const [pattern, entries] of wanted) {
+    if (replies !== undefined) {
+      const change = entries.length === 0 ? 'delete all ACLs for' : `remove ACLs: \n ${entryLines(entries)} from`;
+      await output.print(`Are you sure you want to ${change} resource filter \`${patternText(pattern)}\`? (y/n)\n`);
+      const reply = await replies.next();
+      if (reply.done === true)
+        throw new ToolError('The input ended without a reply. Add --force to skip the question.');
+      if (reply.value.trim().toLowerCase() !== 'y') continue;
     }
-  } finally {
-    input?.close();
+    const isNamed = (acl: Acl): boolean => entries.length === 0 || entries.some((entry) => isSameEntry(entry, acl));
+    const stored = await listAcls(session, {});
+    await removeAcls(
+      session,
+      stored.filter((acl) => selects(pattern, acl) && isNamed(acl)),
+    );
   }
 }
 

@@ -315,29 +315,25 @@ class CompactionRun {
   /** Reads a segment in chunks, and yields the batches and the size of each. */
   *#scan(segment: CompactionSegment): Generator<{ readonly batches: Buffer[]; readonly size: number }, void, void> {
     const path = `${this.#job.directory}/${segmentFileName(segment.baseOffset, LOG_SUFFIX)}`;
-    const handle = this.#fileSystem.open(path, 'read');
-    try {
-      let stepSize = this.#job.ioStepSize;
-      for (let from = 0; from < segment.sizeInBytes;) {
-        const to = Math.min(from + stepSize, segment.sizeInBytes);
-        const batches: Buffer[] = [];
-        const end = scanBatches(handle, from, to, (buffer, position) => {
-          batches.push(buffer.subarray(position, position + batch.sizeInBytes(buffer, position)));
-          return true;
-        });
-        if (end === from) {
-          // Either the next batch is larger than the chunk, or there is no valid batch here.
-          if (to === segment.sizeInBytes) throw new CorruptFileError(`${path}: no record batch at position ${from}`);
-          stepSize *= 2;
-          continue;
-        }
-        this.#bytesRead += end - from;
-        yield { batches, size: end - from };
-        from = end;
-        stepSize = this.#job.ioStepSize;
+    using handle = this.#fileSystem.open(path, 'read');
+    let stepSize = this.#job.ioStepSize;
+    for (let from = 0; from < segment.sizeInBytes;) {
+      const to = Math.min(from + stepSize, segment.sizeInBytes);
+      const batches: Buffer[] = [];
+      const end = scanBatches(handle, from, to, (buffer, position) => {
+        batches.push(buffer.subarray(position, position + batch.sizeInBytes(buffer, position)));
+        return true;
+      });
+      if (end === from) {
+        // Either the next batch is larger than the chunk, or there is no valid batch here.
+        if (to === segment.sizeInBytes) throw new CorruptFileError(`${path}: no record batch at position ${from}`);
+        stepSize *= 2;
+        continue;
       }
-    } finally {
-      handle.close();
+      this.#bytesRead += end - from;
+      yield { batches, size: end - from };
+      from = end;
+      stepSize = this.#job.ioStepSize;
     }
   }
 }

@@ -190,4 +190,8 @@ class FencedHandle implements FileHandle {
   close(): void {
     this.#handle.close();
   }
+
+  [Symbol.dispose](): void {
+    this.close();
+  }
 }

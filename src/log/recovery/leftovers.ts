@@ -87,15 +87,11 @@ function removeReplacedSegments(log: LogLoaderOptions, swaps: readonly string[])
     first = Math.min(first, offsetOfFileName(name)!);
     // A swap segment always replaces the segment with its own base offset, even if it is empty.
     end = Math.max(end, offsetOfFileName(name)! + 1);
-    const handle = fileSystem.open(path, 'read');
-    try {
-      scanBatches(handle, 0, handle.size(), (buffer, position) => {
-        end = Math.max(end, batch.nextOffset(buffer, position));
-        return true;
-      });
-    } finally {
-      handle.close();
-    }
+    using handle = fileSystem.open(path, 'read');
+    scanBatches(handle, 0, handle.size(), (buffer, position) => {
+      end = Math.max(end, batch.nextOffset(buffer, position));
+      return true;
+    });
   }
   for (const name of fileSystem.list(directory)) {
     // Remove only segment files. The producer snapshots must stay, or their state is lost (apache/kafka#10388).

@@ -93,12 +93,8 @@ export abstract class IndexFile {
     const size = this.#entries === null ? this.fileSize() : 0;
     if (size === 0 || size % this.#entrySize !== 0) return null;
     const entry = Buffer.alloc(this.#entrySize);
-    const handle = this.#fileSystem.open(this.path, 'read');
-    try {
-      handle.readSync(entry, 0, entry.length, size - entry.length);
-    } finally {
-      handle.close();
-    }
+    using handle = this.#fileSystem.open(this.path, 'read');
+    handle.readSync(entry, 0, entry.length, size - entry.length);
     return entry.some((byte) => byte !== 0) ? entry : null;
   }
 

@@ -347,6 +347,9 @@ export class SimulatedDisk implements FileSystem {
         check('close', false);
         open = false;
       },
+      [Symbol.dispose]() {
+        this.close();
+      },
     };
   }
 

@@ -23,7 +23,7 @@ export async function readNewPassword(context: Context, user: string): Promise<s
 
 async function typedPassword({ input, output }: Context, user: string): Promise<string> {
   // Without an output stream, readline edits the line in raw mode and echoes nothing. Ctrl-C and Ctrl-D close it.
-  const terminal = process
+  using terminal = process
     .getBuiltinModule('node:readline')
     .createInterface({ input: input(), terminal: true, historySize: 0 });
   const lines = terminal[Symbol.asyncIterator]();
@@ -34,11 +34,7 @@ async function typedPassword({ input, output }: Context, user: string): Promise<
     if (done === true) throw new TestkitError('OTTLA_REQUEST_FAILED', 'Cancelled. Nothing was changed.');
     return value;
   };
-  try {
-    const password = await ask(`New password for ${quoted(user)}: `);
-    if (password !== (await ask('Repeat the password: '))) throw invalid('The passwords differ. Nothing was changed.');
-    return password;
-  } finally {
-    terminal.close();
-  }
+  const password = await ask(`New password for ${quoted(user)}: `);
+  if (password !== (await ask('Repeat the password: '))) throw invalid('The passwords differ. Nothing was changed.');
+  return password;
 }
