@@ -26,7 +26,7 @@ import type { Context } from './context.ts';
 import { NegativeResultError } from './exit-codes.ts';
 import { given } from './flags/flag-values.ts';
 import { addYesFlag, type ConfirmationFlags, confirm } from './input/confirmation.ts';
-import { readInput } from './input/read-input.ts';
+import { readInput } from './input/standard-input.ts';
 import type { Output } from './output/output.ts';
 import { alignedLines, type Table } from './output/table.ts';
 

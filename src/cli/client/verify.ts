@@ -12,7 +12,7 @@ import { addExamples, addRegistryFlag, type Select } from './client-command.ts';
 import type { Context } from './context.ts';
 import { NegativeResultError } from './exit-codes.ts';
 import { given, oneOf } from './flags/flag-values.ts';
-import { readInput } from './input/read-input.ts';
+import { readInput } from './input/standard-input.ts';
 
 export interface DeliveryFlags {
   guarantee?: DeliveryGuarantee;

@@ -6,10 +6,9 @@ import { ottlaClient, type Wording, wording } from '../../../base/suggestion.ts'
 import { addExamples, addRegistryFlag, type Select } from '../client-command.ts';
 import { usageText } from '../connection/connection-flags.ts';
 import type { Context } from '../context.ts';
-import { INT32_MAX, oneOf, timeMs, timeoutMs, wholeNumber } from '../flags/flag-values.ts';
+import { INT32_MAX, oneOf, subjectOrId, timeMs, timeoutMs, wholeNumber } from '../flags/flag-values.ts';
 import { collectHeaderFormat } from '../flags/record-formats.ts';
 import { keySeparator, separator } from '../flags/separators.ts';
-import { subjectOrId } from '../produce/produce.ts';
 import { type ConsumeFlags, consumeRecords } from './consume-records.ts';
 import { blockedRecordsNote } from './open-transactions.ts';
 import { FIELDS, parseTemplate, TOKENS_HELP } from './record-template.ts';

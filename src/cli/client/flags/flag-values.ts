@@ -78,3 +78,8 @@ export function given<Fields extends object>(
 ): { [Name in keyof Fields]?: Exclude<Fields[Name], undefined> } {
   return Object.fromEntries(Object.entries(fields).filter(([, value]) => value !== undefined)) as never;
 }
+
+export function subjectOrId(text: string): string | number {
+  if (text === '') throw new InvalidArgumentError('It must be the name of a subject, or the ID of a schema.');
+  return /^\d+$/.test(text) ? wholeNumber(1, INT32_MAX)(text) : text;
+}

@@ -1,5 +1,7 @@
 /** Reads standard input, which may be typed, piped or a file. */
 import { fstatSync, readSync } from 'node:fs';
+import { errorMessage } from '../../../base/error-text.ts';
+import { TestkitError } from '../../../toolkit/public/errors.ts';
 
 const CHUNK_BYTES = 64 * 1024;
 const CTRL_D = 0x04;
@@ -10,9 +12,30 @@ export function endOfInputKeys(): string {
 }
 
 /** `fd` is null in a file stream that has not opened its file yet. */
-export function chunksOf(
-  stdin: AsyncIterable<Buffer> & { isTTY?: boolean; fd?: number | null },
-): AsyncIterable<Buffer> {
+type Stdin = AsyncIterable<Buffer> & { readonly isTTY?: boolean; readonly fd?: number | null };
+
+/** Reads the input until it ends or exceeds `bytesMax`, which the caller sees from the length. */
+export async function readInput(stdin: Stdin, bytesMax: number): Promise<Buffer> {
+  const chunks: Buffer[] = [];
+  let size = 0;
+  for await (const chunk of checkedChunksOf(stdin)) {
+    chunks.push(chunk);
+    size += chunk.length;
+    if (size > bytesMax) break;
+  }
+  return Buffer.concat(chunks);
+}
+
+/** Like `chunksOf`, but a failed read is a TestkitError. */
+export async function* checkedChunksOf(stdin: Stdin): AsyncGenerator<Buffer> {
+  try {
+    yield* chunksOf(stdin);
+  } catch (cause) {
+    throw new TestkitError('OTTLA_INVALID_ARGUMENT', `Cannot read standard input: ${errorMessage(cause)}.`, { cause });
+  }
+}
+
+export function chunksOf(stdin: Stdin): AsyncIterable<Buffer> {
   if (process.platform === 'win32' && stdin.isTTY === true) return chunksBeforeEndKey(stdin);
   return typeof stdin.fd === 'number' && fstatSync(stdin.fd).isFile() ? fileChunks(stdin.fd) : stdin;
 }

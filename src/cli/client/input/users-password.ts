@@ -4,7 +4,7 @@ import { decodeText } from '../../../base/text-file.ts';
 import { PASSWORD_BYTES_MAX } from '../../../toolkit/control-api/security/users.ts';
 import { invalid, TestkitError } from '../../../toolkit/public/errors.ts';
 import type { Context } from '../context.ts';
-import { readInput } from './read-input.ts';
+import { readInput } from './standard-input.ts';
 
 /** This holds the longest password in any encoding. */
 const INPUT_BYTES_MAX = 4 * PASSWORD_BYTES_MAX;

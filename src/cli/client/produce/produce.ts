@@ -1,8 +1,7 @@
 /** `ottla produce` */
 
-import { type Command, InvalidArgumentError, Option } from 'commander';
+import { type Command, Option } from 'commander';
 import { BINARY_FORMATS } from '../../../base/binary-formats.ts';
-import { errorMessage } from '../../../base/error-text.ts';
 import { counted, quoted } from '../../../base/phrases.ts';
 import type { EncodedRecord } from '../../../toolkit/client/records/encoded-record.ts';
 import { InputProgress } from '../../../toolkit/client/records/failed-write.ts';
@@ -15,12 +14,12 @@ import type { RecordPosition } from '../../../toolkit/public/records.ts';
 import { compressionTypes } from '../../../wire/records/record-batch.ts';
 import { addExamples, addRegistryFlag, type Select } from '../client-command.ts';
 import type { Context } from '../context.ts';
-import { collectPair, INT32_MAX, oneOf, timeMs, wholeNumber } from '../flags/flag-values.ts';
+import { collectPair, INT32_MAX, oneOf, subjectOrId, timeMs, wholeNumber } from '../flags/flag-values.ts';
 import { collectHeaderFormat } from '../flags/record-formats.ts';
 import { keySeparator, type Separator, separator } from '../flags/separators.ts';
 import { asUtf8 } from '../input/input-encoding.ts';
 import { splitInput, splitText } from '../input/split-input.ts';
-import { chunksOf, endOfInputKeys } from '../input/standard-input.ts';
+import { checkedChunksOf, endOfInputKeys } from '../input/standard-input.ts';
 import { splitJson } from './json-input.ts';
 import { type PieceParser, parseAhead } from './parse-ahead.ts';
 import {
@@ -136,11 +135,6 @@ function defineFormats(produce: Command): void {
     .option('--header-format <name=format>', 'the same for a header; repeatable', collectHeaderFormat);
 }
 
-export function subjectOrId(text: string): string | number {
-  if (text === '') throw new InvalidArgumentError('It must be the name of a subject, or the ID of a schema.');
-  return /^\d+$/.test(text) ? wholeNumber(1, INT32_MAX)(text) : text;
-}
-
 async function writeAll(
   context: Context,
   { topic, values, flags }: { topic: string; values: readonly string[]; flags: ProduceFlags },
@@ -223,22 +217,14 @@ async function splitStandardInput(context: Context, flags: ProduceFlags, hasValu
   const { delimiter, json, valueFormat } = flags;
   const isText = (delimiter !== '' && !Buffer.isBuffer(delimiter)) || hasValueSchema || valueFormat !== undefined;
   const remedy = "Save it as UTF-8, or write it unchanged as one record with --delimiter ''.";
-  const bytes = isText ? asUtf8(readInput(context), remedy) : readInput(context);
+  const stdin = context.input();
+  if (stdin.isTTY === true) context.output.hint(`Type one record per line. Press ${endOfInputKeys()} to finish.`);
+  const bytes = isText ? asUtf8(checkedChunksOf(stdin), remedy) : checkedChunksOf(stdin);
   const split = isText ? splitText : splitInput;
   if (delimiter !== undefined) return { pieces: split(bytes, Buffer.from(delimiter)), nameOf: numbered('record') };
   if (json !== true) return { pieces: checkedLines(context, bytes), nameOf: numbered('line') };
   const { pieces, isArray } = await splitJson(bytes);
   return { pieces, nameOf: isArray ? (number) => `records[${number - 1}]` : numbered('line') };
-}
-
-async function* readInput({ input, output }: Context): AsyncGenerator<Buffer> {
-  const stdin = input();
-  if (stdin.isTTY === true) output.hint(`Type one record per line. Press ${endOfInputKeys()} to finish.`);
-  try {
-    yield* chunksOf(stdin);
-  } catch (cause) {
-    throw new TestkitError('OTTLA_INVALID_ARGUMENT', `Cannot read standard input: ${errorMessage(cause)}.`, { cause });
-  }
 }
 
 function adviceOn({ code, kafkaError }: TestkitError, { keepPartitions, partition }: ProduceFlags): string[] {

@@ -18,7 +18,7 @@ import type { RegisteredSchema, SchemaCheck, SchemaReference, SchemaType } from 
 import type { Context } from '../context.ts';
 import { IncompatibleSchemaError } from '../exit-codes.ts';
 import { given, INT32_MAX, oneOf, wholeNumber } from '../flags/flag-values.ts';
-import { readInput } from '../input/read-input.ts';
+import { readInput } from '../input/standard-input.ts';
 import { type ImportResolver, referencesOf, type SubjectSchema } from './schema-imports.ts';
 import { scratchRegistry } from './scratch-registry.ts';
 
