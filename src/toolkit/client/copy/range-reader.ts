@@ -9,8 +9,8 @@ import type { ClientSession } from '../client-session.ts';
 import { retainedBytes } from '../records/fetched-batches.ts';
 import { detached, memoryOf, memoryOfRecord } from '../records/read-topic.ts';
 import { Reader } from '../records/reader.ts';
-import { overheadOf } from '../records/record-collection.ts';
 import type { Deletion, UnreadRange } from './copy-cursor.ts';
+import { mergeLimits } from './merge-limits.ts';
 
 interface Queue {
   readonly partition: number;
@@ -129,12 +129,11 @@ export class RangeReader {
   async #fetch(chunkBytes: number): Promise<boolean> {
     const queues = [...this.#queues.values()];
     const bytes = this.#memoryFor(queues.length) / queues.length;
-    // The objects of a tiny record take far more memory than its bytes.
-    const count = Math.ceil(bytes / overheadOf([]));
     const low = queues.filter((queue) => isUnfetched(queue) && queue.bytes < bytes / 2);
     if (low.length === 0) return false;
-    const share = { partitions: new Set(low.map(({ partition }) => partition)), bytes, count };
-    const polled = await this.#reader.poll(this.#merges ? { share } : {});
+    const partitions = new Set(low.map(({ partition }) => partition));
+    const limits = this.#merges ? mergeLimits(partitions, { bytes, queueCount: queues.length }) : undefined;
+    const polled = await this.#reader.poll({ limits });
     const records = polled.filter(({ partition, offset }) => offset < this.#queues.get(partition)!.range.endOffset);
 
     // Otherwise a chunk ends with its response, whose bytes the partitions share.

@@ -15,14 +15,7 @@ import { EARLIEST, LATEST } from '../admin/log-offsets.ts';
 import type { ClientSession } from '../client-session.ts';
 import type { TopicMetadata } from '../cluster-client.ts';
 import { assertTopicName } from '../topic-names.ts';
-import {
-  abortedBatchTest,
-  BatchDecoder,
-  type BatchSource,
-  batchesOf,
-  readLargeBatch,
-  retainedBytes,
-} from './fetched-batches.ts';
+import { abortedBatchTest, BatchDecoder, type BatchSource, batchesOf, readLargeBatch } from './fetched-batches.ts';
 import {
   type FetchedPartition,
   type FetchOptions,
@@ -66,8 +59,23 @@ export interface ReadOptions {
 
 export interface PollOptions {
   readonly waitMs?: number;
-  /** Fetches only these partitions, and decodes about `bytes` and at most `count` records of each. */
-  readonly share?: { readonly partitions: ReadonlySet<number>; readonly bytes: number; readonly count: number };
+  readonly limits?: PollLimits | undefined;
+}
+
+/** Lets a caller that queues records bound what one poll fetches, decodes and keeps in memory. */
+export interface PollLimits {
+  readonly partitions: ReadonlySet<number>;
+  /** A poll decodes about `bytes` and at most `count` records of each partition. */
+  readonly bytes: number;
+  readonly count: number;
+  /** Whether the decoder of an unfinished batch is kept for the next poll. */
+  readonly keepsDecoders: boolean;
+  /** Returns how much to fetch of each partition, given the largest batch so far. */
+  fetchBytes(batchBytesMax: number): number;
+  /** Returns the response to decode, in place of the one that was fetched. */
+  prepare(fetched: FetchedPartition): FetchedPartition;
+  /** Counts one partition's records, and returns whether the poll may decode another partition. */
+  admit(records: readonly RecordData[]): boolean;
 }
 
 export interface PartitionProgress {
@@ -102,12 +110,8 @@ interface DecodeLimit {
 
 const FETCH_WAIT_MS = 250;
 const METADATA_AGE_MAX_MS = 500;
-/** Polls with a share leave a batch unfinished in every partition, and each decoder holds a whole response. */
-const SHARED_DECODERS_MAX = 8;
 /** A poll stops decoding at this size, so that highly compressed batches do not exhaust the memory. */
 const POLL_BYTES_MAX = 16 * 1024 * 1024;
-/** A share's records keep their whole decompressed batch in memory, so a poll of many partitions ends at this size. */
-const RETAINED_BYTES_MAX = 2 * POLL_BYTES_MAX;
 /**
  * A session counts its memory only between polls, and hundreds of sessions may be in the middle of one. Its polls
  * therefore start at this size, and then stay a fraction of what it has read.
@@ -167,14 +171,14 @@ export class Reader {
    * Returns the next records. The list is empty if none arrive within `waitMs` or 250 ms, whichever is less. Rejects with
    * OTTLA_NOT_FOUND if the topic is deleted, and with the last error if a partition stays unreadable.
    */
-  async poll({ waitMs = FETCH_WAIT_MS, share }: PollOptions = {}): Promise<RecordData[]> {
+  async poll({ waitMs = FETCH_WAIT_MS, limits }: PollOptions = {}): Promise<RecordData[]> {
     const { client, clock } = this.#session;
     const records: RecordData[] = [];
     if (this.#budget.isSpent()) await this.#budget.nextIteration();
     await client.retrying(async () => {
       if (clock.monotonicMs() >= this.#refreshAtMs) await this.#refresh();
       try {
-        await this.#receive(Math.max(0, Math.floor(Math.min(waitMs, FETCH_WAIT_MS))), records, share);
+        await this.#receive(Math.max(0, Math.floor(Math.min(waitMs, FETCH_WAIT_MS))), records, limits);
       } catch (error) {
         this.#refreshAtMs = 0;
         // The cursors have passed these records, so they must be returned. A lasting error recurs in the next poll.
@@ -255,17 +259,17 @@ export class Reader {
   }
 
   /** Starts the missing fetches, and decodes the first response into `records`. */
-  async #receive(waitMs: number, records: RecordData[], share: PollOptions['share']): Promise<void> {
+  async #receive(waitMs: number, records: RecordData[], limits: PollLimits | undefined): Promise<void> {
     const { follow = false } = this.#options;
     const wanted = [...this.#cursors.values()].filter(
       (cursor) =>
         !cursor.isStopped &&
         !cursor.isFetching &&
-        (share?.partitions.has(cursor.partition) ?? true) &&
+        (limits?.partitions.has(cursor.partition) ?? true) &&
         (follow || cursor.offset < cursor.endOffset),
     );
     const groups = Map.groupBy(wanted, ({ partition }) => this.#topic.partitions[partition]?.leaderId ?? -1);
-    const partitionBytes = share && Math.max(share.bytes / 2, this.#batchBytesMax);
+    const partitionBytes = limits?.fetchBytes(this.#batchBytesMax);
     for (const [leaderId, led] of groups) {
       if (leaderId >= 0 && !this.#fetches.has(leaderId)) this.#startFetch(leaderId, led, { waitMs, partitionBytes });
     }
@@ -277,23 +281,22 @@ export class Reader {
       for (const cursor of cursors) cursor.isFetching = false;
       if (result.status === 'rejected') throw result.reason;
       let bytes = 0;
-      let retained = 0;
       for (const fetched of result.value) {
         const cursor = this.#cursors.get(fetched.partitionIndex)!;
-        if (cursor.isStopped || bytes >= this.#pollBytes || retained >= RETAINED_BYTES_MAX) continue;
+        if (cursor.isStopped || bytes >= this.#pollBytes) continue;
         const count = records.length;
         const limit = {
-          bytesMax: Math.min(this.#pollBytes, share?.bytes ?? POLL_BYTES_MAX),
-          lengthMax: count + (share?.count ?? Number.POSITIVE_INFINITY),
+          bytesMax: Math.min(this.#pollBytes, limits?.bytes ?? POLL_BYTES_MAX),
+          lengthMax: count + (limits?.count ?? Number.POSITIVE_INFINITY),
         };
-        bytes += await this.#read(cursor, share ? ownCopy(fetched) : fetched, records, limit).catch(
+        bytes += await this.#read(cursor, limits?.prepare(fetched) ?? fetched, records, limit).catch(
           (error: unknown) => {
             failures.push(error instanceof RecordError ? this.#unreadable(cursor, error) : error);
             return 0;
           },
         );
-        if (share !== undefined) retained += retainedBytes(records.slice(count));
-        if (share !== undefined && this.#cursors.size > SHARED_DECODERS_MAX) cursor.unfinished = null;
+        if (limits?.keepsDecoders === false) cursor.unfinished = null;
+        if (limits?.admit(records.slice(count)) === false) break;
       }
       this.#decodedBytes += bytes;
     }
@@ -437,9 +440,4 @@ export class Reader {
       cause,
     });
   }
-}
-
-/** The records of a share may be queued for long, and would otherwise keep the other partitions' bytes in memory. */
-function ownCopy(fetched: FetchedPartition): FetchedPartition {
-  return { ...fetched, records: fetched.records && Buffer.from(fetched.records) };
 }
