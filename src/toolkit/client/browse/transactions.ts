@@ -2,7 +2,8 @@
 import * as header from '../../../wire/records/record-batch.ts';
 import type { RecordAddress, RecordTail } from '../../public/browse.ts';
 import { LATEST, type LogRange } from '../admin/log-offsets.ts';
-import { abortedBatchTest, batchesOf, markerIn } from '../records/fetched-batches.ts';
+import { abortedBatchTest, batchesOf } from '../records/fetched-batches.ts';
+import { TransactionOutcomes } from '../records/transaction-outcomes.ts';
 import type { TopicLog } from './topic-log.ts';
 
 export type Outcome = 'committed' | 'aborted' | 'open';
@@ -24,18 +25,14 @@ export async function outcomeOf(
   const open = await log.openTransactions(partition);
   if (open === null) return null;
   if ((open.get(producerId) ?? Number.POSITIVE_INFINITY) <= offset) return 'open';
-  for (let next = header.nextOffset(batch, 0); ;) {
+  let isAvailable = true;
+  // Without a marker below the high watermark, the transaction is still open for readers.
+  const outcome = await new TransactionOutcomes(header.nextOffset(batch, 0)).of(batch, Infinity, async (next) => {
     const fetched = await log.fetch(partition, next, { maxBytes: SCAN_BYTES });
-    if (fetched?.errorCode !== 0) return null;
-    const fetchOffset = next;
-    for (const later of batchesOf(fetched)) {
-      const marker = header.producerId(later, 0) === producerId ? markerIn(later) : null;
-      if (marker !== null) return marker === 'abort' ? 'aborted' : 'committed';
-      next = header.nextOffset(later, 0);
-    }
-    // The marker has been written, but is still above the high watermark.
-    if (next === fetchOffset) return 'open';
-  }
+    isAvailable = fetched?.errorCode === 0;
+    return fetched ?? { ...stable, records: null };
+  });
+  return isAvailable ? (outcome ?? 'committed') : null;
 }
 
 /** Returns the outcomes of those records that are below the last stable offset. */

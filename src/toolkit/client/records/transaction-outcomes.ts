@@ -1,6 +1,6 @@
 /**
- * Finds the outcome of a transactional batch for a `read_uncommitted` reader, whose Fetch responses do not list aborted
- * transactions. The outcome is the producer's next marker, so this class scans ahead of the reader. It scans each part
+ * Finds the outcome of a transactional batch where no Fetch response lists the aborted transactions, as with
+ * `read_uncommitted`. The outcome is the producer's next marker, so this class scans ahead of the reader. It scans each part
  * of the partition once.
  */
 
@@ -17,7 +17,11 @@ interface Marker {
 export class TransactionOutcomes {
   /** Each producer's markers ahead of the reader. Of consecutive markers with the same type, only the last is kept. */
   readonly #markers = new Map<number, Marker[]>();
-  #scannedOffset = 0;
+  #scannedOffset: number;
+
+  constructor(startOffset = 0) {
+    this.#scannedOffset = startOffset;
+  }
 
   /** Notes the markers in a response, which must not begin after the batches that were scanned or read so far. */
   scan(fetched: FetchedPartition): void {
