@@ -6,6 +6,7 @@ import {
 } from '../../../../src/toolkit/client/records/record-json.ts';
 import { newRecordToJson, recordToJson } from '../../../../src/toolkit/client/records/record-to-json.ts';
 import { BYTES_PER_STEP } from '../../../../src/toolkit/json/json-literals.ts';
+import { fc } from '../../../support/seeded-check.ts';
 
 const POSITION = { topic: 'orders', partition: 2, offset: 7, timestamp: 1000 };
 const stored = (fields) => ({ ...POSITION, key: null, value: null, rawHeaders: [], ...fields });
@@ -14,6 +15,22 @@ const stripped = ({ keyInput, valueInput, origin, ...record }) => record;
 const parse = (text) => stripped(newRecordFromJson(text, 'line 3'));
 
 describe('the JSON form of a record', () => {
+  it('gives the same key and value on the fast path for plain records', async () => {
+    const content = fc.oneof(fc.jsonValue(), fc.string({ unit: 'binary' }));
+    const source = fc.tuple(content, fc.nat(2)).map(([value, indent]) => JSON.stringify(value, null, indent));
+    const key = fc.option(
+      source.map((text) => `"key":${text},`),
+      { nil: '' },
+    );
+    await fc.assert(
+      fc.property(key, source, (keyMember, value) => {
+        const parsed = (more) => newRecordFromJson(`{${more}${keyMember}"value":${value}}`, 'line 1');
+        // This member is ignored, but the record is then not plain.
+        expect(parsed('')).toEqual(parsed('"decodedHeaders":null,'));
+      }),
+    );
+  });
+
   it('is plain for the usual record', () => {
     const record = stored({ key: bytes('a'), value: bytes('{"total":12}'), rawHeaders: [['source', bytes('test')]] });
     expect(JSON.parse(recordToJson(record))).toEqual({
