@@ -15,8 +15,3 @@
 // methods take a context and return an [*Error]. Use a Broker in TestMain, in other goroutines, and for calls that are
 // expected to fail.
 package ottlatest
-
-// Ptr returns a pointer to the value, as new(value) does.
-//
-//go:fix inline
-func Ptr[T any](value T) *T { return new(value) }

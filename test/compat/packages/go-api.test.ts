@@ -46,7 +46,7 @@ describe.skipIf(what !== null)(title, { timeout: TIMEOUT_MS }, () => {
     expect(await run(root, 'gofmt', '-d', '.')).toBe('');
     const uses = `package ottlatest
       func _(k *Kafka) (string, int64) {
-        k.DeleteTopic("t", DeleteTopicOptions{Force: Ptr(true)})
+        k.DeleteTopic("t", DeleteTopicOptions{Force: new(true)})
         sealed := k.SealTopic("t", "hard", SealTopicOptions{Limit: &SealTopicLimit{}})
         return TopicSummary{}.OwnerID + sealed.Parts[0].ID, sealed.SealTime.Unix()
       }`;
