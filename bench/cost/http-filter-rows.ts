@@ -30,8 +30,6 @@ function recordRow(shape: string, filter: string, usual: number, values: (size: 
     broker,
     usual,
     quick: [],
-    // A read whose filter can judge none of its records is refused.
-    limit: /cost limit of one record/,
     async prepare({ broker }, size) {
       await succeed(broker, 'produce', {
         fields: { topic: topicOf(size) },
@@ -41,6 +39,12 @@ function recordRow(shape: string, filter: string, usual: number, values: (size: 
     run: ({ broker }, size) => evaluate(broker, topicOf(size), filter),
   };
 }
+
+/** A read whose filter can judge none of its records is refused. */
+const costlyRow = (...row: Parameters<typeof recordRow>): CostRow => ({
+  ...recordRow(...row),
+  limit: /cost limit of one record/,
+});
 
 function expressionRow(shape: string, unit: string): CostRow {
   return {
@@ -67,13 +71,13 @@ export const filterRows: readonly CostRow[] = [
   expressionRow('many conditions', 'key.contains("a")||'),
   expressionRow('many patterns', 'key.matches("(?i)[a-zà-ÿ]{1000}")||'),
   expressionRow('many parentheses', '('),
-  recordRow('nested loops', 'value.all(a, value.all(b, value.all(c, a + b >= -c)))', 10_000, list),
-  recordRow('failing loops', 'value.exists(a, value.exists(b, b.x || b.y))', 10_000, list),
-  recordRow('a doubling list', `[value]${'.map(x, x + x)'.repeat(25)} == []`, 10_000, list),
-  recordRow('a wide pattern', 'value.matches("(.?){100}[bc]")', 500, text),
-  recordRow('a split text', 'value.split("").size() == 0', 1_000_000, text),
+  costlyRow('nested loops', 'value.all(a, value.all(b, value.all(c, a + b >= -c)))', 10_000, list),
+  costlyRow('failing loops', 'value.exists(a, value.exists(b, b.x || b.y))', 10_000, list),
+  costlyRow('a doubling list', `[value]${'.map(x, x + x)'.repeat(25)} == []`, 10_000, list),
+  costlyRow('a wide pattern', 'value.matches("(.?){100}[bc]")', 500, text),
+  costlyRow('a split text', 'value.split("").size() == 0', 1_000_000, text),
   recordRow('a wide value', 'value[0] == 1', 500_000, (size) => [`[${'{},'.repeat(size)}{}]`]),
-  recordRow('a wide object', 'value == value', 19_000, (size) => [`{${items(size, (index) => `"k${index}":1`)}}`]),
+  costlyRow('a wide object', 'value == value', 19_000, (size) => [`{${items(size, (index) => `"k${index}":1`)}}`]),
   recordRow('values of distinct types', 'value == 1', 500, (size) =>
     Array.from({ length: size }, (_, index) => nested(index)),
   ),
