@@ -8,7 +8,7 @@ COPY package.json package-lock.json ./
 RUN npm ci --ignore-scripts --no-audit --no-fund
 COPY . .
 # The build leaves a code cache for the Node.js of this image.
-RUN npm run build && node image/build.js && npm prune --omit=dev --ignore-scripts --no-audit --no-fund
+RUN npm run build && node image/build.ts && npm prune --omit=dev --ignore-scripts --no-audit --no-fund
 
 FROM base
 COPY --from=build /opt/ottla/package.json /opt/ottla/LICENSE /opt/ottla/

@@ -1,7 +1,7 @@
 import { availableParallelism } from 'node:os';
 import { defineConfig } from 'vitest/config';
-import { ownerOf } from './.ci/owners.js';
-import { namedShards } from './.ci/parts.js';
+import { ownerOf } from './.ci/owners.ts';
+import { namedShards } from './.ci/parts.ts';
 import { SlowestFirst } from './test/support/gate/sequencer.ts';
 import { SHARDS } from './test/support/gate/shards.ts';
 import { STRIPPED_FILE, strippedImports } from './test/support/gate/stripped-source.ts';

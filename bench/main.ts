@@ -1,9 +1,8 @@
 // The command line of `npm run bench`. bench/README.md describes the commands and flags.
-import { spawnSync } from 'node:child_process';
+import { execFileSync, spawnSync } from 'node:child_process';
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
-import { temporaryFolder } from '../test/support/processes.ts';
+import { repositoryPath, temporaryFolder } from '../test/support/processes.ts';
 import { type BenchOptions, type BenchRow, BenchUsageError, printRows } from './harness/bench.ts';
 import { stopWarmClients } from './harness/java-clients.ts';
 import { printProfiles, startProfiling } from './harness/profile.ts';
@@ -147,8 +146,7 @@ async function runOnPackagedNode(args: readonly string[]): Promise<number> {
   const folder = temporaryFolder('bench-node');
   try {
     buildNodeRuntime(platform, folder.path);
-    const main = fileURLToPath(import.meta.url);
-    return spawnSync(join(folder.path, 'node'), [main, ...args], { stdio: 'inherit' }).status ?? 1;
+    return spawnSync(join(folder.path, 'node'), [import.meta.filename, ...args], { stdio: 'inherit' }).status ?? 1;
   } finally {
     folder.remove();
   }
@@ -186,6 +184,8 @@ async function runCommand(words: readonly string[]): Promise<number> {
   if (isProfiled || args.includes('--alone')) leaveApacheKafkaOut();
   if (size === 'smoke') beginSmokeRun();
   if (args.includes('--stand-in')) standInForApacheKafka();
+  if (command === 'all' || benches[command ?? ''] !== undefined)
+    execFileSync(process.execPath, [join(repositoryPath, 'scripts/build.js'), '--if-stale'], { stdio: 'inherit' });
   if (command === 'all') return (await runAll({ size })) ? 0 : 1;
   if (command === 'compare' && args[0] !== undefined) return compare(args[0], args[1] ?? resultsPath) ? 0 : 1;
   const bench = command === undefined ? undefined : benches[command];

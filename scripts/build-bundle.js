@@ -42,6 +42,7 @@ const LOADER_EXPORTS = [
  * @returns {import('rolldown').Plugin}
  */
 function entryPlugin(root) {
+  /** @param {string} name */
   const path = (name) => JSON.stringify(join(root, 'dist/src', name));
   const source = `import * as main from ${path('main.js')};
     import * as realms from ${path('local/caller-realm.js')};
@@ -64,6 +65,7 @@ function entryPlugin(root) {
 /**
  * Turns the `requireFrom` call for a bundled package into a plain `require`, which rolldown can follow. The package is
  * then part of the bundle, but its modules run only when the call does.
+ * @type {import('rolldown').Plugin}
  */
 const bundledOnDemand = {
   name: 'bundled-on-demand',
@@ -95,6 +97,7 @@ function withExportReader(code) {
 /**
  * Wraps a CommonJS script in the function that scripts/load.cjs calls, and escapes it to ASCII. V8 can then use the
  * file, read as latin1, without decoding or copying it.
+ * @param {string} script
  */
 function asFunction(script) {
   const body = script.replace(/[^\0-\x7f]/g, (unit) => `\\u${unit.charCodeAt(0).toString(16).padStart(4, '0')}`);
@@ -152,16 +155,18 @@ export async function buildBundle(root, bundles) {
     },
   });
   await bundle.close();
+  const chunks = output.filter((each) => each.type === 'chunk');
+  /** @type {Record<string, number[]>} */
   const parts = {};
   let [text, lineCount] = ['', 0];
-  for (const { fileName, code } of output) {
+  for (const { fileName, code } of chunks) {
     const part = asFunction(fileName === 'entry' ? code : withExportReader(code));
     parts[fileName] = [text.length, part.length, lineCount];
     text += part;
     lineCount += part.split('\n').length - 1;
   }
-  const moduleIds = output.flatMap((chunk) => chunk.moduleIds);
-  checkParts(moduleIds, parts.core[1]);
+  const moduleIds = chunks.flatMap((chunk) => chunk.moduleIds);
+  checkParts(moduleIds, Number(parts['core']?.[1]));
   const name = `ottla-${createHash('sha256').update(text).digest('hex').slice(0, 12)}.cjs`;
   writeFileSync(join(bundles, name), text, 'latin1');
   return {

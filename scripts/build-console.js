@@ -2,15 +2,14 @@
 // console, which takes about a second.
 import { copyFileSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { fileURLToPath } from 'node:url';
 
-const root = dirname(dirname(fileURLToPath(import.meta.url)));
+const root = dirname(import.meta.dirname);
 const source = join(root, 'src/toolkit/console');
 
 /** The shared style sheets come first, so that a view's own rules take precedence. */
 function styleSheets() {
   const shared = ['base.css', join('ui', 'ui.css')];
-  const others = readdirSync(source, { recursive: true }).filter(
+  const others = readdirSync(source, { encoding: 'utf8', recursive: true }).filter(
     (path) => path.endsWith('.css') && !shared.includes(path),
   );
   const own = [...shared, ...others.sort()].map((path) => join(source, path));
@@ -41,4 +40,4 @@ export async function buildConsole() {
   return output[0].moduleIds;
 }
 
-if (process.argv[1] === fileURLToPath(import.meta.url)) await buildConsole();
+if (import.meta.main) await buildConsole();

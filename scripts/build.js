@@ -1,7 +1,7 @@
 // Builds dist/. With --if-stale it builds only if a source is newer than the last build, so that `npm start` on an
 // unchanged tree is immediate. tsc checks and emits every module with its types. rolldown then bundles the entry
-// points, because loading three hundred files takes longer than the rest of startup. This file is plain JavaScript
-// because it runs before anything is compiled.
+// points, because loading three hundred files takes longer than the rest of startup. This file and its imports are
+// JavaScript, because an installation from git may run them below node_modules, where Node.js strips no types.
 import { spawnSync } from 'node:child_process';
 import {
   copyFileSync,
@@ -16,13 +16,13 @@ import {
 } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
-import { fileURLToPath } from 'node:url';
 import { buildConsole } from './build-console.js';
 import { areInstalled, installDependencies } from './dependencies.js';
 
-const root = dirname(dirname(fileURLToPath(import.meta.url)));
+const root = dirname(import.meta.dirname);
 const stamp = join(root, 'dist', '.built');
 
+/** @type {(path: string) => number} */
 function newestMtimeMs(path) {
   const stat = statSync(path, { throwIfNoEntry: false });
   if (stat === undefined) return 0;
@@ -32,30 +32,15 @@ function newestMtimeMs(path) {
   return newest;
 }
 
-/** The scripts and the benchmarks import some files of test/, such as the runner of `npm run test:kafka`. */
-function compiledTestSources() {
-  const folder = join(root, 'dist', 'test');
-  const names = existsSync(folder) ? readdirSync(folder, { recursive: true }) : [];
-  return names.filter((name) => name.endsWith('.js')).map((name) => join('test', name.replace(/js$/, 'ts')));
-}
-
 function isStale() {
-  const sources = [
-    'src',
-    'bench',
-    'scripts',
-    'tsconfig.json',
-    'tsconfig.build.json',
-    'package.json',
-    'package-lock.json',
-    ...compiledTestSources(),
-  ];
+  const sources = ['src', 'scripts', 'tsconfig.json', 'tsconfig.build.json', 'package.json', 'package-lock.json'];
   return Math.max(...sources.map((source) => newestMtimeMs(join(root, source)))) > newestMtimeMs(stamp);
 }
 
 /**
  * Creates V8's code cache and checks that the bundle starts. Without this, the first process to exit would write the
  * cache.
+ * @param {string} bundles
  */
 function warmCodeCache(bundles) {
   const directory = mkdtempSync(join(tmpdir(), 'ottla-build-'));
@@ -104,7 +89,8 @@ async function build() {
   );
   const entries = join(root, 'scripts/entries');
   for (const name of readdirSync(entries)) copyFileSync(join(entries, name), join(bundles, name));
-  const { bundledNotices } = await import('../dist/scripts/packaging/notices.js');
+  /** @type {typeof import('./packaging/notices.ts')} */
+  const { bundledNotices } = await import(new URL('../dist/scripts/packaging/notices.js', import.meta.url).href);
   writeFileSync(join(bundles, 'THIRD_PARTY_LICENSES'), bundledNotices([...moduleIds, ...(await buildConsole())]));
   warmCodeCache(bundles);
   // The stamp gets the build's start time, so that a file edited during the build makes it stale.

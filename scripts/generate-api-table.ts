@@ -3,7 +3,6 @@
  * Run `npm run docs` in the repository root. A test checks that the page is up to date.
  */
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
-import { pathToFileURL } from 'node:url';
 import { type Api, type ApiServices, createApiTable } from '../src/apis/index.ts';
 import type { Access } from '../src/apis/pipeline/access.ts';
 import { displayName } from '../src/security/authorization/acl-types.ts';
@@ -117,7 +116,4 @@ function table(head: readonly string[], rows: readonly (readonly string[])[]): s
   return [head, head.map(() => '---'), ...rows].map(line).join('\n');
 }
 
-const started = process.argv[1];
-if (started !== undefined && import.meta.url === pathToFileURL(started).href) {
-  writeFileSync('docs/reference/apis.md', renderApis());
-}
+if (import.meta.main) writeFileSync('docs/reference/apis.md', renderApis());

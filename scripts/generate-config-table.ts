@@ -3,7 +3,6 @@
  * checks that the page is up to date.
  */
 import { writeFileSync } from 'node:fs';
-import { pathToFileURL } from 'node:url';
 import { type ConfigKey, type ConfigTable, findKey } from '../src/config/config-key.ts';
 import { groupConfigs as groupCoordinatorConfigs } from '../src/config/definitions/broker/group-configs.ts';
 import { logConfigs } from '../src/config/definitions/broker/log-configs.ts';
@@ -133,7 +132,4 @@ function row(cells: readonly string[]): string {
   return `| ${cells.map((cell) => cell.replaceAll('|', '\\|')).join(' | ')} |`;
 }
 
-const started = process.argv[1];
-if (started !== undefined && import.meta.url === pathToFileURL(started).href) {
-  writeFileSync('docs/reference/settings.md', renderSettings());
-}
+if (import.meta.main) writeFileSync('docs/reference/settings.md', renderSettings());

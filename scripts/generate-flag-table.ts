@@ -1,6 +1,5 @@
 /** Writes docs/reference/flags.md from the definitions behind `--help`. */
 import { writeFileSync } from 'node:fs';
-import { pathToFileURL } from 'node:url';
 import { Command, type Option } from 'commander';
 import { addConnectionFlags } from '../src/cli/client/connection/connection-flags.ts';
 import { parseCommandLine } from '../src/cli/command-line.ts';
@@ -64,7 +63,4 @@ function asText(text: string): string {
   return text.replace(/[\\|<*]/g, '\\$&');
 }
 
-const started = process.argv[1];
-if (started !== undefined && import.meta.url === pathToFileURL(started).href) {
-  writeFileSync('docs/reference/flags.md', renderFlags());
-}
+if (import.meta.main) writeFileSync('docs/reference/flags.md', renderFlags());

@@ -3,7 +3,6 @@
  * checks that the page is up to date.
  */
 import { writeFileSync } from 'node:fs';
-import { pathToFileURL } from 'node:url';
 import { type MetricRow, metricTable } from '../src/metrics/metric-table.ts';
 
 const introduction = `# Metrics and health
@@ -74,7 +73,4 @@ function row(cells: readonly string[]): string {
   return `| ${cells.map((cell) => cell.replaceAll('|', '\\|')).join(' | ')} |`;
 }
 
-const started = process.argv[1];
-if (started !== undefined && import.meta.url === pathToFileURL(started).href) {
-  writeFileSync('docs/reference/metrics.md', renderMetrics());
-}
+if (import.meta.main) writeFileSync('docs/reference/metrics.md', renderMetrics());

@@ -2,7 +2,7 @@
  * Writes src/releases/emulation/tables/generated/ from the releases of Apache Kafka on Maven Central. It needs a JDK and Maven,
  * and starts a broker of each release. After a change of `LAST_PATCHES`, run:
  *
- *     npm run build && node dist/scripts/generate-releases.js [RELEASE ...]
+ *     node scripts/generate-releases.ts [RELEASE ...]
  *
  * With arguments, the other releases keep their tables. A new release compiles only once it has an entry in
  * generated/index.ts, for which `() => ({})` is enough.

@@ -1,7 +1,7 @@
 /**
  * Writes src/wire/schema/ and the two record tables from the facts (test/golden/protocol/messages.json). What it writes is
  * read and reviewed like code written by hand; run it again only when the facts move to another release of Kafka:
- * `npm run build && node dist/scripts/generate-schemas.js && npm run format`.
+ * `node scripts/generate-schemas.ts && npm run format`.
  */
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 

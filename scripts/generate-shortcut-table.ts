@@ -1,6 +1,5 @@
 /** Writes the table of shortcuts in docs/testing/shortcuts.md from `src/config/shortcuts.ts`. Run `npm run docs`. */
 import { readFileSync, writeFileSync } from 'node:fs';
-import { pathToFileURL } from 'node:url';
 import { SHORTCUTS } from '../src/config/shortcuts.ts';
 
 export const SHORTCUTS_PAGE = 'docs/testing/shortcuts.md';
@@ -13,8 +12,7 @@ export function renderShortcuts(): string {
   return `| Shortcut | With it | Without it | Settings |\n| --- | --- | --- | --- |\n${rows.join('')}\n`;
 }
 
-const started = process.argv[1];
-if (started !== undefined && import.meta.url === pathToFileURL(started).href) {
+if (import.meta.main) {
   const page = readFileSync(SHORTCUTS_PAGE, 'utf8');
   writeFileSync(SHORTCUTS_PAGE, page.replace(/^\| Shortcut \|.*\n(\|.*\n)+\n/m, renderShortcuts));
 }

@@ -2,4 +2,5 @@
 // file.
 import { isAbsolute } from 'node:path';
 
+/** @type {(id: string) => boolean} */
 export const isInstalled = (id) => /^[^.]/.test(id) && !isAbsolute(id) && id !== 'ottla/package.json';

@@ -29,6 +29,7 @@ const LATEST_VERSION_ONLY = ['PartitionRecord', 'RegisterBrokerRecord'];
  * @returns {import('rolldown').Plugin}
  */
 export function precompiledCodecs(root) {
+  /** @param {string} name */
   const load = (name) => import(pathToFileURL(join(root, 'dist/src/wire', `${name}.js`)).href);
   const handler = async () => {
     const { codecLabel, codecSource } = await load('codec-source');

@@ -14,14 +14,16 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { fileURLToPath } from 'node:url';
 import { areInstalled } from './dependencies.js';
 
-const root = dirname(dirname(fileURLToPath(import.meta.url)));
+const root = dirname(import.meta.dirname);
 const { env } = process;
 const isGlobal = env.npm_config_global === 'true' || env.npm_config_location === 'global';
 
-/** Standard output is left to npm, whose caller may be reading JSON from it. */
+/**
+ * Standard output is left to npm, whose caller may be reading JSON from it.
+ * @type {(command: string, args: string[]) => void}
+ */
 function run(command, args) {
   const { status, error } = spawnSync(command, args, { cwd: root, stdio: ['ignore', 2, 2] });
   if (error !== undefined) throw error;
@@ -41,6 +43,7 @@ function linkToTemporaryClone() {
   return isLink && realpathSync(path) === realpathSync(root) ? path : null;
 }
 
+/** @param {string} target */
 function copyRuntimeDependencies(target) {
   const { packages } = JSON.parse(readFileSync(join(root, 'package-lock.json'), 'utf8'));
   for (const [path, { dev }] of Object.entries(packages)) {
@@ -58,7 +61,7 @@ function prepare() {
     unlinkSync(installed);
     mkdirSync(installed);
   }
-  const isInstall = !isGlobal && env.INIT_CWD === root && ['ci', 'install'].includes(env.npm_command);
+  const isInstall = !isGlobal && env.INIT_CWD === root && ['ci', 'install'].includes(env.npm_command ?? '');
   if (isInstall && !areInstalled('devDependencies')) {
     console.error(
       'Ottla was not built, because its development dependencies were omitted. Run "npm ci --include=dev".',

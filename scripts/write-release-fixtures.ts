@@ -1,7 +1,7 @@
 /**
  * Writes the fixtures of a release into test/release/<name>, using the CLI of a built checkout of that release:
  *
- *     npm run build && node dist/scripts/write-release-fixtures.js <checkout> <name>
+ *     npm run build && node scripts/write-release-fixtures.ts <checkout> <name>
  *
  * It saves the data directories of one broker and of three, after a clean stop and, with logins and ACLs, after a kill.
  * It does the same, without logins, for two and three brokers that met at the ZooKeeper stand-in. It also saves a

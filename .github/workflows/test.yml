@@ -88,9 +88,9 @@ jobs:
       - name: Run the shard
         if: matrix.shard != 'core'
         run: |
-          node scripts/ci-install.js
+          node scripts/ci-install.ts
           npm ci
-          node .ci/tests.js --shard "$OTTLA_SHARD" --without-core
+          node .ci/tests.ts --shard "$OTTLA_SHARD" --without-core
       - uses: actions/upload-artifact@v6
         with:
           name: test-results-${{ matrix.shard }}

@@ -1,10 +1,12 @@
 // Counts the broker's instructions per request, in the working tree and in the last release. bench/README.md has the method.
+
 import { join } from 'node:path';
 import { RawConnection } from '../../test/support/clients/raw-client.ts';
 import { startProcess, temporaryFolder } from '../../test/support/processes.ts';
 import { type BenchOptions, type BenchRow, BenchUsageError, median } from '../harness/bench.ts';
 import { noteRaw } from '../harness/raw.ts';
 import { isOttlaAlone } from '../harness/side-by-side.ts';
+import { withoutTypes } from '../harness/without-types.ts';
 import { type Counter, findCounter } from '../instructions/counters.ts';
 import { type Workload, workloadsOn } from '../instructions/workloads.ts';
 import { type Build, mainOf, releasedBuild, WORKING_TREE } from '../start/builds.ts';
@@ -29,7 +31,7 @@ const NODE_FLAGS = [
   '--max-semi-space-size=16',
   '--hash-seed=1',
   '--random-seed=1',
-  `--import=${new URL('../instructions/preload.js', import.meta.url)}`,
+  `--import=${withoutTypes('instructions/preload.ts')}`,
 ];
 const START_TIMEOUT_MS = 500_000;
 

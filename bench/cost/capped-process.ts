@@ -1,9 +1,10 @@
 /** Runs the built CLI under a heap cap, optionally with the meter. */
+
 import { existsSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { pathToFileURL } from 'node:url';
 import { type RunningProcess, repositoryPath, startProcess, temporaryFolder } from '../../test/support/processes.ts';
+import { withoutTypes } from '../harness/without-types.ts';
 import type { Figures } from './meter.ts';
 import type { CliRun } from './row.ts';
 
@@ -11,7 +12,7 @@ import type { CliRun } from './row.ts';
 export const HEAP_CAP_MEGABYTES = 512;
 
 const MAIN = join(repositoryPath, 'dist/bundle/main.cjs');
-const METER = pathToFileURL(join(repositoryPath, 'dist/bench/cost/meter.js'));
+const [METER] = ['cost/meter.ts', 'harness/probe.ts'].map(withoutTypes);
 const POLL_MS = 5;
 
 export class CappedProcess {

@@ -2,6 +2,7 @@
  * Collects the figures that every benchmark reports for its brokers: CPU time, peak memory, and Ottla's event-loop delay after startup.
  * probe.ts measures the delay inside the broker process.
  */
+
 import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -10,6 +11,7 @@ import { temporaryFolder } from '../../test/support/processes.ts';
 import type { BenchRow } from './bench.ts';
 import { isProfiling } from './profile.ts';
 import { isSmokeRun } from './smoke.ts';
+import { withoutTypes } from './without-types.ts';
 
 /** The unit of the CPU times in /proc/<pid>/stat (USER_HZ). */
 const CLOCK_TICKS_PER_SECOND = 100;
@@ -81,7 +83,7 @@ export interface Probe {
 export function newProbe(): Probe {
   const folder = temporaryFolder('bench-probe');
   const path = join(folder.path, String(++probes));
-  const module = new URL(`./probe.js?${new URLSearchParams({ path })}`, import.meta.url).href;
+  const module = `${withoutTypes('harness/probe.ts')}?${new URLSearchParams({ path })}`;
   const probe: Probe = {
     nodeArguments: ['--import', module],
     async take(pid) {

@@ -1,4 +1,5 @@
 // What the start benchmark measures. Every run of a scenario uses new processes.
+
 import { mkdtempSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -8,6 +9,7 @@ import { waitUntilServing } from '../../src/net/wait-until-serving.ts';
 import { type RunningProcess, runOrThrow, startProcess } from '../../test/support/processes.ts';
 import { profileArguments } from '../harness/profile.ts';
 import { residentMegabytes } from '../harness/watch.ts';
+import { withoutTypes } from '../harness/without-types.ts';
 import { type Build, mainOf } from './builds.ts';
 import { fixtureTimes } from './pytest.ts';
 import { inFlightMs } from './relay.ts';
@@ -37,7 +39,7 @@ export const ROWS = {
 const IDLE_MS = 3000;
 const START_TIMEOUT_MS = 120_000;
 const BANNER = /speaking Apache Kafka.*?bootstrap +[^\s,]+:(\d+)\D/s;
-const PROGRAM = fileURLToPath(new URL('program.cjs', import.meta.url));
+const PROGRAM = fileURLToPath(withoutTypes('start/program.cts'));
 
 interface Started {
   readonly pid: number;

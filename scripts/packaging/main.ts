@@ -1,4 +1,4 @@
-// The command line of scripts/package.js.
+// The command line of `npm run package`.
 import { existsSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join, relative, resolve } from 'node:path';
 import { parseArgs } from 'node:util';

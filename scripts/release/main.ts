@@ -64,7 +64,7 @@ async function fetchNode({ node, platforms }: ReleaseOptions, folders: Record<st
 
 /** Whether the core and every shard have passed on the files of this checkout. */
 function hasCompletePass(): boolean {
-  return spawnSync(process.execPath, ['.ci/status.js'], { cwd: root }).status === 0;
+  return spawnSync(process.execPath, ['.ci/status.ts'], { cwd: root }).status === 0;
 }
 
 /** Returns the reasons why the result must not be published. */

@@ -1,4 +1,4 @@
-// The command line of scripts/release.js.
+// The command line of `npm run release`.
 import { join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 import { root } from '../packaging/checkout.ts';

@@ -1,13 +1,13 @@
 // Which parts a choice of shards runs, and when.
 import { expect, test } from 'vitest';
-import { OWNERS } from '../../.ci/owners.js';
-import { partsOf } from '../../.ci/parts.js';
-import { runScheduled } from '../../.ci/schedule.js';
+import { OWNERS } from '../../.ci/owners.ts';
+import { partsOf } from '../../.ci/parts.ts';
+import { runScheduled } from '../../.ci/schedule.ts';
 import { SHARDS } from '../support/gate/shards.ts';
 
 const namesOf = (list) => list.map(({ name }) => name).join(' ');
 
-test('no row of .ci/owners.js is hidden by an earlier one', () => {
+test('no row of .ci/owners.ts is hidden by an earlier one', () => {
   const paths = Object.keys(OWNERS);
   expect(paths.filter((path) => paths.find((first) => path.startsWith(first)) !== path)).toEqual([]);
 });

@@ -1,4 +1,4 @@
-// The test phase of the gate (.ci/tests.js), run with the real Vitest and reporter on a small project whose tests fail on purpose.
+// The test phase of the gate (.ci/tests.ts), run with the real Vitest and reporter on a small project whose tests fail on purpose.
 import { execFileSync } from 'node:child_process';
 import { existsSync, mkdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
@@ -61,7 +61,7 @@ const script = (name: string) => join(repositoryPath, '.ci', name);
 /** Runs the gate on these files, after three steps that passed. */
 async function runGate(files: Record<string, string>, ...flags: string[]) {
   const { path, node } = project(files, flags.length > 0 ? [shard('tools')] : []);
-  const result = await node(script('tests.js'), '--passed', '3', ...flags);
+  const result = await node(script('tests.ts'), '--passed', '3', ...flags);
   return { ...result, runs: Object.keys(files).map((file) => readFileSync(join(path, `${file}.runs`)).length) };
 }
 
@@ -89,13 +89,13 @@ function fakeRepository() {
   git('init');
   commit();
   const gate = async (...flags: string[]) => {
-    const result = await node(script('tests.js'), ...flags);
+    const result = await node(script('tests.ts'), ...flags);
     return {
       ...result,
       ran: [...result.stdout.matchAll(/^start of (\w+)\nend of \1$/gm)].map(([, name]) => name).sort(),
     };
   };
-  const hasCompletePass = async () => (await node(script('status.js'))).exitCode === 0;
+  const hasCompletePass = async () => (await node(script('status.ts'))).exitCode === 0;
   return { path, write, commit, gate, hasCompletePass };
 }
 

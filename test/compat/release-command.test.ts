@@ -23,7 +23,7 @@ afterAll(() => {
 
 function release(out: string, ...args: string[]) {
   const shared = ['--repository', repository, '--platform', thisPlatform, '--node-mirror', mirror.url, '--out', out];
-  return run(process.execPath, ['scripts/release.js', ...shared, ...args], { timeoutMs: 900_000 });
+  return run(process.execPath, ['scripts/release/main.ts', ...shared, ...args], { timeoutMs: 900_000 });
 }
 
 const factsOf = (out: string) => JSON.parse(readFileSync(join(out, 'ottla-release.json'), 'utf8'));
@@ -74,7 +74,7 @@ test('it builds every package with the address, reports what it did not check, a
   const report = read('REPORT.txt').toString();
   expect(report).toMatch(/^REHEARSAL.*platforms are missing.*not signed/m);
   // The shard that runs this test has not passed yet, unless an earlier run on the same files did.
-  const hasCompletePass = (await run(process.execPath, ['.ci/status.js'])).exitCode === 0;
+  const hasCompletePass = (await run(process.execPath, ['.ci/status.ts'])).exitCode === 0;
   expect(report.includes('no complete pass')).toBe(!hasCompletePass);
   expect(report).toContain('Not checked: that these checksums');
 }, 900_000);

@@ -1,6 +1,6 @@
 // These tests hold before and after `npm run use-published` has run in this checkout.
 import { expect, onTestFinished, test } from 'vitest';
-import { useOwnBuild } from '../../.ci/own-build.js';
+import { useOwnBuild } from '../../.ci/own-build.ts';
 import { manifest } from '../../scripts/packaging/checkout.ts';
 import { readTree, writeTree } from '../../scripts/packaging/file-tree.ts';
 import { publishedManual, readManual, type Texts } from '../../scripts/release/published-manual.ts';

@@ -1,10 +1,12 @@
 // Runs Maven on a project that depends on the built Java packages.
+
 import { existsSync, mkdirSync, readdirSync, symlinkSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
+import { useOwnBuild } from '../../.ci/own-build.ts';
 import { builtPackages, environmentWithoutNode } from './packages.ts';
-import { repositoryPath, runOrThrow, temporaryFolder } from './processes.ts';
+import { runOrThrow, temporaryFolder } from './processes.ts';
 
 /** Runs `mvn` in a copy of a project, and returns its output. */
 export type Maven = (project: string, args: readonly string[]) => Promise<string>;
@@ -44,8 +46,7 @@ export function mavenWith(packages: { repository: string; group: string; env?: N
   };
   const options = ['-B', '--no-transfer-progress', `-Dmaven.repo.local=${local}`, `-Dottla.repository=${built}`];
   return async (project, args) => {
-    // The benchmarks compile this file into dist/, from where it could not import the script.
-    await runOrThrow(process.execPath, ['.ci/own-build.js', project, packages.group], { cwd: repositoryPath });
+    useOwnBuild(project, packages.group);
     return runOrThrow('mvn', [...options, ...args], { cwd: project, env, timeoutMs: 900_000 });
   };
 }

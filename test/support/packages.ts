@@ -14,7 +14,7 @@ import { thisPlatform } from '../../scripts/packaging/node-runtime.ts';
 import { repositoryPath, runOrThrow, temporaryFolder } from './processes.ts';
 import { withLock } from './toolchain.ts';
 
-/** Steps of scripts/package.js. `runtime` stands for Ottla's folder and Node.js, which every other step needs. */
+/** Steps of scripts/packaging/main.ts. `runtime` stands for Ottla's folder and Node.js, which every other step needs. */
 export type PackageKind = 'runtime' | 'python' | 'java' | 'archives';
 
 const packagesPath = join(repositoryPath, 'dist', 'packages');
@@ -50,7 +50,7 @@ async function runStepIfStale(step: Step): Promise<void> {
     ].join('\n');
   if (existsSync(stampPath) && readFileSync(stampPath, 'utf8') === state()) return;
   rmSync(stampPath, { force: true });
-  await runOrThrow(process.execPath, ['scripts/package.js', step], { timeoutMs: 900_000 });
+  await runOrThrow(process.execPath, ['scripts/packaging/main.ts', step], { timeoutMs: 900_000 });
   writeFileSync(stampPath, state());
 }
 

@@ -2,17 +2,16 @@
 // killed by its pid, and every folder is removed.
 
 import { type ChildProcess, spawn } from 'node:child_process';
-import { existsSync, mkdtempSync, rmSync } from 'node:fs';
+import { mkdtempSync, rmSync } from 'node:fs';
 import { connect, createServer } from 'node:net';
 import { tmpdir } from 'node:os';
-import { dirname, join } from 'node:path';
+import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { connect as connectTls } from 'node:tls';
-import { fileURLToPath } from 'node:url';
 import { isFree } from '../../src/net/free-ports.ts';
 
 /** The root of the repository. */
-export const repositoryPath = repositoryOf(dirname(fileURLToPath(import.meta.url)));
+export const repositoryPath = join(import.meta.dirname, '../..');
 
 /** Where fetched jars, wheels and built programs are kept between runs. Not in git. */
 export const cachePath = join(repositoryPath, '.cache');
@@ -100,11 +99,6 @@ export async function freePortRow(count: number): Promise<number> {
 }
 
 export const freePort = (): Promise<number> => freePortRow(1);
-
-/** Compiled benchmarks are nested deeper than the sources. dist/ has a package.json too, but no lock file. */
-function repositoryOf(folder: string): string {
-  return existsSync(join(folder, 'package-lock.json')) ? folder : repositoryOf(dirname(folder));
-}
 
 /** A running program whose output is collected. */
 export interface RunningProcess {

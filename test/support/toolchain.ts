@@ -44,7 +44,7 @@ export async function firstMissing(
   for (const { what, command, args } of requirements) {
     if (await succeeds(command, args)) continue;
     if (ci)
-      await run(process.execPath, [join(repositoryPath, 'scripts', 'ci-install.js'), what], { timeoutMs: 300_000 });
+      await run(process.execPath, [join(repositoryPath, 'scripts', 'ci-install.ts'), what], { timeoutMs: 300_000 });
     if (!(await succeeds(command, args))) return what;
   }
   return null;

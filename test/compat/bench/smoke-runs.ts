@@ -36,7 +36,7 @@ export const ALONE: readonly string[] = [
 /** These need the built packages, so the tests in test/compat/packages run them. */
 export const WITH_PACKAGES: readonly string[] = ['spring'];
 
-export const benchMain: string = join(repositoryPath, 'dist', 'bench', 'main.js');
+export const benchMain: string = join(repositoryPath, 'bench', 'main.ts');
 
 export const goalsOf = (name: string): typeof goals => goals.filter(({ bench }) => bench === name);
 

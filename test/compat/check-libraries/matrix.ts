@@ -15,7 +15,7 @@ function count(text: string): number {
 
 const all = LIBRARIES.flatMap(variantsOf);
 const { runs, jobs, flags, commands, keep } = program
-  .name('node scripts/check-matrix.js')
+  .name('node test/compat/check-libraries/matrix.ts')
   .description('Runs the built `ottla check` on each service, and exits with 1 if a verdict is wrong.')
   .argument('[names...]', `libraries, forms or variants: ${all.map(({ name }) => name).join(', ')}`)
   .option('--runs <n>', 'runs of each variant', count, 1)

@@ -2,7 +2,7 @@
 import { appendFileSync, cpSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { describe, expect, onTestFinished, test } from 'vitest';
-import { useOwnBuild } from '../../../.ci/own-build.js';
+import { useOwnBuild } from '../../../.ci/own-build.ts';
 import { nodeVersionOf, type Platform, thisPlatform } from '../../../scripts/packaging/node-runtime.ts';
 import { builtPackages, environmentWithoutNode } from '../../support/packages.ts';
 import { repositoryPath, run, temporaryFolder } from '../../support/processes.ts';

@@ -6,7 +6,7 @@ import { cachePath, freePort, runOrThrow, startProcess, temporaryFolder } from '
 import { firstMissing, type Toolchain } from '../../support/toolchain.ts';
 import { until } from '../../support/until.ts';
 
-/** scripts/ci-install.js unpacks the programs here. */
+/** scripts/ci-install.ts unpacks the programs here. */
 const UNPACKED = join(cachePath, 'debian', 'usr');
 
 export const MIT_REALM = 'EXAMPLE.TEST';

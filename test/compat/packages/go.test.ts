@@ -7,7 +7,7 @@ import type { AddressInfo } from 'node:net';
 import { delimiter, join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
-import { useOwnBuild } from '../../../.ci/own-build.js';
+import { useOwnBuild } from '../../../.ci/own-build.ts';
 import { manifest } from '../../../scripts/packaging/checkout.ts';
 import { releaseGo } from '../../../scripts/release/go.ts';
 import { builtPackages, environmentWithoutNode } from '../../support/packages.ts';

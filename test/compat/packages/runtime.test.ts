@@ -52,7 +52,7 @@ test('it has the licences of packages without a licence file, and of the code in
 test('without Rust, it is built with a warning and cannot be released', async () => {
   const { path } = temporaryFolder('runtime');
   const env = { ...process.env, PATH: '' };
-  const result = await run(process.execPath, ['scripts/package.js', 'runtime', '--out', path], { env });
+  const result = await run(process.execPath, ['scripts/packaging/main.ts', 'runtime', '--out', path], { env });
   expect(result).toMatchObject({ exitCode: 0, stderr: expect.stringContaining('do not distribute it') });
   expect(() => checkNoticesComplete(path)).toThrow('rustup');
 });
@@ -65,7 +65,7 @@ test('it has no page with a relative link, because it does not include the manua
 test('--out does not replace a folder with other files', async () => {
   const { path } = temporaryFolder('runtime');
   writeFileSync(join(path, 'notes.txt'), 'mine');
-  const result = await run(process.execPath, ['scripts/package.js', 'runtime', '--out', path]);
+  const result = await run(process.execPath, ['scripts/packaging/main.ts', 'runtime', '--out', path]);
   expect(result).toMatchObject({ exitCode: 1, stderr: expect.stringContaining('Pass a new or empty folder') });
   expect(readFileSync(join(path, 'notes.txt'), 'utf8')).toBe('mine');
 });

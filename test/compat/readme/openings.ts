@@ -16,7 +16,10 @@ const RESULTS: Record<string, readonly [output: RegExp, command?: string]> = {
   'guides/security.md': [/^paid\npayments\t/m],
   'guides/share-and-streams-groups.md': [/\tearliest/, 'npx ottla configs --group workers'],
   'testing/check-libraries.md': [/\| FAIL \| 1 of 1/],
-  'testing/check.md': [/\| FAIL \| 1 of 1/, 'node scripts/check-matrix.js kafkajs/unawaited'],
+  'testing/check.md': [
+    /\| FAIL \| 1 of 1/,
+    `node "${repositoryPath}/test/compat/check-libraries/matrix.ts" kafkajs/unawaited`,
+  ],
   'testing/shortcuts.md': [/^ottla.shortcuts.enable\t/m],
 };
 
@@ -26,7 +29,7 @@ const main = join(repositoryPath, 'dist/bundle/main.cjs');
 function createProject(path: string): void {
   mkdirSync(join(path, 'node_modules'));
   symlinkSync(repositoryPath, join(path, 'node_modules/ottla'));
-  for (const name of ['node_modules/kafkajs', 'scripts']) symlinkSync(join(repositoryPath, name), join(path, name));
+  symlinkSync(join(repositoryPath, 'node_modules/kafkajs'), join(path, 'node_modules/kafkajs'));
   cpSync(join(repositoryPath, 'test/compat/check-libraries/node/kafkajs.cjs'), join(path, 'service.js'));
   const scripts = { start: 'node service.js', test: 'npx ottla run -- npx ottla configs --broker 1' };
   writeFileSync(join(path, 'package.json'), JSON.stringify({ scripts }));

@@ -2,7 +2,7 @@
 import { cpSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { useOwnBuild } from '../../../.ci/own-build.js';
+import { useOwnBuild } from '../../../.ci/own-build.ts';
 import { repositoryPath, runOrThrow, temporaryFolder } from '../../support/processes.ts';
 import { expectSameReport } from '../../support/same-report.ts';
 import { checkOutLastRelease } from '../released/history.ts';

@@ -3,7 +3,7 @@ import { expect, it } from 'vitest';
 import { openApiDocument } from '../../../src/toolkit/control-api/http/openapi.ts';
 
 it('the generated methods and response schemas are up to date', () => {
-  expect(() => execFileSync(process.execPath, ['scripts/generate-operations.js', '--check'])).not.toThrow();
+  expect(() => execFileSync(process.execPath, ['scripts/generate-operations.ts', '--check'])).not.toThrow();
 });
 
 it('the OpenAPI description has the permissions, commands, warnings and a description of every type', () => {

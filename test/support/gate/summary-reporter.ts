@@ -1,6 +1,6 @@
 // Ends a test run with one line, `N passed, N failed`, over everything that ran. A suite or file that breaks outside of its tests counts
 // as a failure, and with CI=true so does a test that was skipped: there, everything has to run.
-// If OTTLA_TEST_SUMMARY names a file, the counts and each file's result are written there as JSON for .ci/run-part.js.
+// If OTTLA_TEST_SUMMARY names a file, the counts and each file's result are written there as JSON for .ci/run-part.ts.
 
 import { writeFileSync } from 'node:fs';
 import type { Reporter, SerializedError, TestModule } from 'vitest/node';
@@ -12,7 +12,7 @@ const LARGER_SUITES = `These were the quick tests. docs/internals/testing.md des
   npm run test:integration  whole brokers and processes, with only Node.js
   npm run test:compat       Apache Kafka, other clients, crashes and the simulation`;
 
-interface FileResult {
+export interface FileResult {
   readonly file: string;
   readonly passed: number;
   /** The number of failures, which with CI=true includes skipped tests. */

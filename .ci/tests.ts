@@ -4,12 +4,12 @@
 import { spawnSync } from 'node:child_process';
 import { availableParallelism } from 'node:os';
 import { parseArgs } from 'node:util';
-import { partsOf, readShards } from './parts.js';
-import { currentTree, savedResult, saveResult, tableOf } from './results.js';
-import { runPart } from './run-part.js';
-import { runScheduled } from './schedule.js';
+import { type Part, partsOf, readShards } from './parts.ts';
+import { currentTree, type Result, savedResult, saveResult, tableOf } from './results.ts';
+import { type PartResult, runPart } from './run-part.ts';
+import { runScheduled } from './schedule.ts';
 
-const count = { type: 'string', default: '0' };
+const count = { type: 'string', default: '0' } as const;
 const { values } = parseArgs({
   options: {
     shard: { type: 'string', default: 'all' },
@@ -20,12 +20,12 @@ const { values } = parseArgs({
   },
 });
 
-function list(title, lines) {
+function list(title: string, lines: readonly string[]): void {
   if (lines.length > 0) console.log(`\n${title}\n${lines.map((line) => `  ${line}`).join('\n')}`);
 }
 
 const tree = currentTree();
-let parts;
+let parts: Part[];
 try {
   parts = partsOf(values.shard, readShards()).filter(({ shard }) => shard !== 'core' || !values['without-core']);
   // Concurrent parts would otherwise each rebuild dist/ while the others read it.
@@ -34,7 +34,7 @@ try {
   });
   if (build.status !== 0) throw new Error('The build failed.');
 } catch (error) {
-  console.log(`${error.message}\n${values.passed} passed, ${Number(values.failed) + 1} failed`);
+  console.log(`${(error as Error).message}\n${values.passed} passed, ${Number(values.failed) + 1} failed`);
   process.exit(1);
 }
 
@@ -48,13 +48,13 @@ for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) {
 }
 
 const resumed = parts.filter((part) => values.resume && savedResult(tree, part)?.state === 'passed');
-const results = new Map(resumed.map((part) => [part, savedResult(tree, part)]));
+const results = new Map<Part, Result & Partial<PartResult>>(resumed.map((part) => [part, savedResult(tree, part)!]));
 
-/** @param {import('./parts.js').Part} part */
-async function run(part) {
+async function run(part: Part): Promise<void> {
   // A part that may run beside others prints its output in one piece when it ends.
-  const output = [];
-  const write = (text) => (part.alone || parts.length === 1 ? process.stdout.write(text) : output.push(text));
+  const output: string[] = [];
+  const write = (text: string): unknown =>
+    part.alone || parts.length === 1 ? process.stdout.write(text) : output.push(text);
   const result = await runPart(part, { write, signal: stopper.signal });
   if (tree !== currentTree()) write('\nThis result is not saved, because files have changed since the run began.\n');
   else if (tree !== undefined) saveResult(tree, part, result);
@@ -63,14 +63,14 @@ async function run(part) {
 }
 
 const missing = parts.filter((part) => !resumed.includes(part));
-const namesOf = (some) => some.map(({ name }) => name);
+const namesOf = (some: readonly Part[]): string[] => some.map(({ name }) => name);
 list('Already passed on these files:', namesOf(resumed));
 list('Parts of this run:', namesOf(missing));
 await runScheduled(missing, { cores: availableParallelism(), run });
 
 console.log(`\n${tableOf(parts, (part) => results.get(part))}`);
 const failedFiles = [...results.values()].flatMap((result) => result.failedFiles ?? []);
-const failuresOf = ({ file, brokenSuites, failedTests }) =>
+const failuresOf = ({ file, brokenSuites, failedTests }: PartResult['failedFiles'][number]): string[] =>
   [...brokenSuites, ...failedTests].map((name) => (name === '' ? file : `${file} > ${name}`));
 // CI may keep only the end of the output, so the errors are repeated there.
 list(
@@ -84,6 +84,7 @@ list(
 list('Failed:', failedFiles.filter(({ isFlaky }) => !isFlaky).flatMap(failuresOf));
 list('Flaky (failed once, then passed):', failedFiles.filter(({ isFlaky }) => isFlaky).flatMap(failuresOf));
 
-const sumOf = (key) => [...results.values()].reduce((sum, result) => sum + result[key], Number(values[key]));
+const sumOf = (key: 'passed' | 'failed'): number =>
+  [...results.values()].reduce((sum, result) => sum + result[key], Number(values[key]));
 console.log(`\n${sumOf('passed')} passed, ${sumOf('failed')} failed`);
 process.exitCode = sumOf('failed') === 0 ? 0 : 1;

@@ -3,28 +3,26 @@ import { execFileSync } from 'node:child_process';
 import { cpSync, existsSync, mkdirSync, mkdtempSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
+import type { Part } from './parts.ts';
 
-/** @typedef {import('./parts.js').Part} Part */
-/**
- * A part is `incomplete` if it skipped tests.
- * @typedef {object} Result
- * @property {'passed' | 'failed' | 'incomplete'} state
- * @property {number} passed
- * @property {number} failed
- * @property {number} seconds
- * @property {number} cpuSeconds
- */
+export interface Result {
+  /** A part is `incomplete` if it skipped tests. */
+  readonly state: 'passed' | 'failed' | 'incomplete';
+  readonly passed: number;
+  readonly failed: number;
+  readonly seconds: number;
+  readonly cpuSeconds: number;
+}
 
 /**
  * Returns the hash of the git tree that committing every change would give, so that results stay valid after that commit.
  * Outside a git repository it returns undefined.
- * @returns {string | undefined}
  */
-export function currentTree() {
+export function currentTree(): string | undefined {
   const folder = mkdtempSync(join(tmpdir(), 'ottla-index-'));
   const env = { ...process.env, GIT_INDEX_FILE: join(folder, 'index') };
-  /** @type {(args: string[], options?: object) => string} */
-  const git = (args, options) => execFileSync('git', args, { encoding: 'utf8', stdio: 'pipe', ...options }).trim();
+  const git = (args: string[], options?: object): string =>
+    execFileSync('git', args, { encoding: 'utf8', stdio: 'pipe', ...options }).trim();
   try {
     // With a copy of the real index, git hashes only the files that have changed.
     const index = git(['rev-parse', '--git-path', 'index']);
@@ -38,27 +36,22 @@ export function currentTree() {
   }
 }
 
-/** @type {(tree: string, part: Part) => string} */
-const pathOf = (tree, part) => join('.cache', 'test-results', tree, `${part.name}.json`);
+const pathOf = (tree: string, part: Part): string => join('.cache', 'test-results', tree, `${part.name}.json`);
 
-/** @type {(tree: string | undefined, part: Part) => Result | undefined} */
-export function savedResult(tree, part) {
+export function savedResult(tree: string | undefined, part: Part): Result | undefined {
   if (tree === undefined || !existsSync(pathOf(tree, part))) return undefined;
   return JSON.parse(readFileSync(pathOf(tree, part), 'utf8'));
 }
 
-/** @type {(tree: string, part: Part, result: Result) => void} */
-export function saveResult(tree, part, { state, passed, failed, seconds, cpuSeconds }) {
+export function saveResult(tree: string, part: Part, { state, passed, failed, seconds, cpuSeconds }: Result): void {
   const path = pathOf(tree, part);
   mkdirSync(dirname(path), { recursive: true });
   writeFileSync(`${path}.new`, JSON.stringify({ state, passed, failed, seconds, cpuSeconds }));
   renameSync(`${path}.new`, path);
 }
 
-/** @type {(parts: readonly Part[], resultOf: (part: Part) => Result | undefined) => string} */
-export function tableOf(parts, resultOf) {
-  /** @type {(...cells: string[]) => string} */
-  const row = (name, state, ...times) =>
+export function tableOf(parts: readonly Part[], resultOf: (part: Part) => Result | undefined): string {
+  const row = (name: string, state: string, ...times: string[]): string =>
     `${name.padEnd(18)}${state.padEnd(10)}${times.map((time) => time.padStart(9)).join('')}`.trimEnd();
   const rows = parts.map((part) => {
     const result = resultOf(part);

@@ -1,6 +1,6 @@
 // Prints the saved result of the core and of every shard for the files of this checkout, and exits with 0 only if all have passed.
-import { partsOf, readShards } from './parts.js';
-import { currentTree, savedResult, tableOf } from './results.js';
+import { partsOf, readShards } from './parts.ts';
+import { currentTree, savedResult, tableOf } from './results.ts';
 
 const tree = currentTree();
 const parts = partsOf('all', readShards());

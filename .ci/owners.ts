@@ -86,5 +86,5 @@ export const OWNERS = {
   'test/simulation/sim.test.ts': 'simulation',
 };
 
-/** @type {(testFile: string) => string} */
-export const ownerOf = (testFile) => Object.entries(OWNERS).find(([path]) => testFile.startsWith(path))?.[1] ?? 'core';
+export const ownerOf = (testFile: string): string =>
+  Object.entries(OWNERS).find(([path]) => testFile.startsWith(path))?.[1] ?? 'core';

@@ -6,23 +6,20 @@ import { join } from 'node:path';
 const { version } = JSON.parse(readFileSync(new URL('../package.json', import.meta.url), 'utf8'));
 const GO_MODULE = /(?<=[\t"])github\.com\/\S+\/packages\/go(\/v\d+)?\b/g;
 
-/** @type {(pom: string, group: string) => string} */
-function mavenProject(pom, group) {
+function mavenProject(pom: string, group: string): string {
   const text = pom.replace(/(?<=<dependency>\s*<groupId>)[^<]+(?=<\/groupId>\s*<artifactId>ottla\b)/g, group);
   if (text.includes('ottla.repository')) return text;
   const repository = `<repository><id>ottla</id><url>\${ottla.repository}</url></repository>`;
   return text.replace('</project>', `<repositories>${repository}</repositories></project>`);
 }
 
-/** @type {(script: string, group: string) => string} */
-function gradleProject(script, group) {
+function gradleProject(script: string, group: string): string {
   const text = script.replace(/(?<=")[\w.-]+(?=:ottla\b)/g, group);
   if (text.includes('ottla.repository')) return text;
   return text.replace('mavenCentral()', 'maven(uri(findProperty("ottla.repository")!!)); $&');
 }
 
-/** @type {(name: string, text: string, group: string) => string} */
-function withOwnBuild(name, text, group) {
+function withOwnBuild(name: string, text: string, group: string): string {
   if (name === 'pom.xml') return mavenProject(text, group);
   if (name === 'build.gradle.kts') return gradleProject(text, group);
   if (name === 'package.json') return text.replace(/(?<="ottla": ")\^[\d.]+/, `file:../../ottla-${version}.tgz`);
@@ -32,8 +29,8 @@ function withOwnBuild(name, text, group) {
   return renamed + (needsDirective ? '\nreplace ottla => ../../packages/go\n' : '');
 }
 
-/** Maven and Gradle then read the repository from the property `ottla.repository`. @type {(folder: string, group?: string) => void} */
-export function useOwnBuild(folder, group = 'dev.ottla') {
+/** Maven and Gradle then read the repository from the property `ottla.repository`. */
+export function useOwnBuild(folder: string, group: string = 'dev.ottla'): void {
   const isBuildFile = /^(pom\.xml|build\.gradle\.kts|package\.json|go\.mod|\w+\.go)$/;
   for (const name of readdirSync(folder).filter((each) => isBuildFile.test(each))) {
     const path = join(folder, name);
@@ -41,4 +38,4 @@ export function useOwnBuild(folder, group = 'dev.ottla') {
   }
 }
 
-if (process.argv[1]?.endsWith('own-build.js')) useOwnBuild(process.argv[2], process.argv[3]);
+if (import.meta.main) useOwnBuild(process.argv[2]!, process.argv[3]);

@@ -8,7 +8,7 @@
 import { once } from 'node:events';
 import { availableParallelism } from 'node:os';
 import { dirname, join } from 'node:path';
-import { fileURLToPath, pathToFileURL } from 'node:url';
+import { pathToFileURL } from 'node:url';
 import { parseArgs } from 'node:util';
 import { Worker } from 'node:worker_threads';
 import { rolldown } from 'rolldown';
@@ -25,7 +25,7 @@ const { values } = parseArgs({
     trace: { type: 'boolean', default: false },
   },
 });
-const root = dirname(dirname(fileURLToPath(import.meta.url)));
+const root = dirname(import.meta.dirname);
 const directory = join(root, 'dist/sim');
 const bundle = await rolldown({
   input: ['seeds', 'seed-worker'].map((name) => join(root, 'test/simulation', `${name}.ts`)),
@@ -48,12 +48,12 @@ const workers = Array.from(
   { length: isOne ? 1 : Number(values.workers ?? availableParallelism()) },
   () => new Worker(join(directory, 'seed-worker.js'), { workerData, execArgv: ['--enable-source-maps'] }),
 );
-const failedSeeds = [];
+const failedSeeds: number[] = [];
 const { virtualMs, counts, faults } = await simulateSeeds({
   first,
   seedsMax: isOne ? 1 : Number(values.seeds ?? Number.POSITIVE_INFINITY),
   virtualMsMax: isOne || values.seeds !== undefined ? Number.POSITIVE_INFINITY : Number(values.hours ?? 1) * 3_600_000,
-  simulators: workers.map((worker) => async (seed) => {
+  simulators: workers.map((worker) => async (seed: number) => {
     worker.postMessage(seed);
     const [result] = await once(worker, 'message');
     if (!(result instanceof Error)) return result;

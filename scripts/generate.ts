@@ -2,9 +2,9 @@
 // Writes the generated files of the language packages and docs/reference/operations-reference.md, or those whose path contains an argument.
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
-import './generate-operations.js';
+import './generate-operations.ts';
 
-// A static import would read the source before generate-operations.js has written its part.
+// A static import would read the source before generate-operations.ts has written its part.
 const { generatedFiles } = await import('./generate-packages/files.ts');
 
 process.chdir(dirname(import.meta.dirname));

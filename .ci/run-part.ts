@@ -8,9 +8,24 @@ import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
+import type { FileResult } from '../test/support/gate/summary-reporter.ts';
+import type { Part } from './parts.ts';
+import type { Result } from './results.ts';
 
-/** @typedef {import('./parts.js').Part} Part */
-/** @typedef {{ write(text: string): void, signal: AbortSignal }} Context */
+interface Context {
+  readonly write: (text: string) => void;
+  readonly signal: AbortSignal;
+}
+
+interface Summary {
+  passed: number;
+  failed: number;
+  cpuSeconds: number;
+  readonly files: readonly (FileResult & { isFlaky?: true })[];
+  readonly strayErrors: string[];
+}
+
+export type PartResult = Result & Pick<Summary, 'strayErrors'> & { readonly failedFiles: Summary['files'] };
 
 /** More failed files than this point to a real fault. */
 const RERUNS_MAX = 3;
@@ -23,8 +38,7 @@ const TIMED_COMMAND = `
   "$@"; status=$?
   LC_ALL=C; times >"$report"; exit $status`;
 
-/** @type {(pid: number, signal: string) => void} */
-function signalGroup(pid, signal) {
+function signalGroup(pid: number, signal: string): void {
   try {
     process.kill(-pid, signal);
   } catch {
@@ -32,16 +46,13 @@ function signalGroup(pid, signal) {
   }
 }
 
-/**
- * Runs Bash in a process group of its own, so that stopping it also reaches Vitest's workers. Returns its exit code.
- * @type {(args: string[], env: object, context: Context) => Promise<number | null>}
- */
-async function runBash(args, env, { write, signal }) {
+/** Runs Bash in a process group of its own, so that stopping it also reaches Vitest's workers. Returns its exit code. */
+async function runBash(args: string[], env: NodeJS.ProcessEnv, { write, signal }: Context): Promise<number | null> {
   const child = spawn('bash', args, { env, detached: true, stdio: ['ignore', 'pipe', 'pipe'] });
   const streams = [child.stdout, child.stderr];
   for (const stream of streams) stream.setEncoding('utf8').on('data', write);
   const closed = new Promise((resolve) => child.once('close', resolve));
-  const stop = () => signalGroup(child.pid, 'SIGTERM');
+  const stop = () => signalGroup(child.pid!, 'SIGTERM');
   signal.addEventListener('abort', stop);
   const [status] = await once(child, 'exit');
   signal.removeEventListener('abort', stop);
@@ -51,16 +62,13 @@ async function runBash(args, env, { write, signal }) {
   return status;
 }
 
-/**
- * Runs a part, or some of its files. Returns what test/support/gate/summary-reporter.ts wrote, and the CPU time.
- * @type {(part: Part, files: string[], context: Context) => Promise<object>}
- */
-async function runVitest({ name, command, shard }, files, context) {
+/** Runs a part, or some of its files. Returns what test/support/gate/summary-reporter.ts wrote, and the CPU time. */
+async function runVitest({ name, command, shard }: Part, files: string[], context: Context): Promise<Summary> {
   const args = [...command.split(' '), ...(files.length > 0 ? ['--', ...files] : [])];
   context.write(`\n== ${name}: OTTLA_SHARD=${shard} ${args.join(' ')}\n`);
   const folder = mkdtempSync(join(tmpdir(), 'ottla-summary-'));
   const [summaryPath, timesPath] = [join(folder, 'summary.json'), join(folder, 'times')];
-  const read = (path) => (existsSync(path) ? readFileSync(path, 'utf8') : '');
+  const read = (path: string): string => (existsSync(path) ? readFileSync(path, 'utf8') : '');
   const env = { ...process.env, OTTLA_SHARD: shard, OTTLA_TEST_SUMMARY: summaryPath };
   try {
     const bashArgs = ['-c', TIMED_COMMAND, 'bash', timesPath, ...args];
@@ -79,14 +87,12 @@ async function runVitest({ name, command, shard }, files, context) {
   }
 }
 
-/** @returns {import('./results.js').Result['state']} */
-function stateOf({ failed, files }) {
+function stateOf({ failed, files }: Summary): Result['state'] {
   if (failed > 0) return 'failed';
   return files.some((file) => file.failed === 0 && file.skippedTests.length > 0) ? 'incomplete' : 'passed';
 }
 
-/** @type {(part: Part, context: Context) => Promise<import('./results.js').Result & { failedFiles: object[], strayErrors: string[] }>} */
-export async function runPart(part, context) {
+export async function runPart(part: Part, context: Context): Promise<PartResult> {
   const startMs = performance.now();
   const total = await runVitest(part, [], context);
   const times = total.files

@@ -1,8 +1,7 @@
-// Installs the tools that the compatibility tests need on Debian: `node scripts/ci-install.js [name ...]`. Without
+// Installs the tools that the compatibility tests need on Debian: `node scripts/ci-install.ts [name ...]`. Without
 // names it installs all of them. Tools that are already present are left alone. Only CI runs this; on a developer's
-// machine, tests that lack a tool are skipped. It is plain JavaScript because it runs before anything is installed or
-// compiled.
-import { spawnSync } from 'node:child_process';
+// machine, tests that lack a tool are skipped. It runs before anything is installed, so it imports no package.
+import { type SpawnSyncOptions, spawnSync } from 'node:child_process';
 import { mkdirSync, readdirSync, rmSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { join } from 'node:path';
@@ -10,7 +9,7 @@ import { join } from 'node:path';
 const unpackedPath = join(import.meta.dirname, '..', '.cache', 'debian');
 
 /** For each tool, a command that detects it, the packages to install, and the packages to unpack into `unpackedPath`. */
-const tools = {
+const tools: Readonly<Record<string, { check: string[]; packages: string[]; unpacked?: string[] }>> = {
   // The tests need Java 25, Maven 3.10, Python 3.15 and Go 1.27. Debian's are too old, so these are only checked.
   java: { check: ['javac', '-version'], packages: [] },
   maven: { check: ['mvn', '-v'], packages: [] },
@@ -54,21 +53,20 @@ const tools = {
   },
 };
 
-const runs = ([command, ...args]) => spawnSync(command, args, { stdio: 'ignore' }).status === 0;
+const runs = ([command, ...args]: readonly string[]): boolean =>
+  spawnSync(command!, args, { stdio: 'ignore' }).status === 0;
 
-/** @type {(...command: string[]) => boolean} */
-function asRoot(...command) {
+function asRoot(...command: string[]): boolean {
   if (process.getuid?.() !== 0) command.unshift('sudo', '-n');
   const [program, ...rest] = command;
   const environment = { ...process.env, DEBIAN_FRONTEND: 'noninteractive' };
-  return spawnSync(program, rest, { stdio: ['ignore', 'inherit', 'inherit'], env: environment }).status === 0;
+  return spawnSync(program!, rest, { stdio: ['ignore', 'inherit', 'inherit'], env: environment }).status === 0;
 }
 
-/** @type {(...args: string[]) => boolean} */
-const aptGet = (...args) => asRoot('apt-get', '-o', 'DPkg::Lock::Timeout=120', ...args);
+const aptGet = (...args: string[]): boolean => asRoot('apt-get', '-o', 'DPkg::Lock::Timeout=120', ...args);
 
-/** Nothing is compiled with this toolchain, so its dependencies are left out. @type {() => void} */
-function installRust() {
+/** Nothing is compiled with this toolchain, so its dependencies are left out. */
+function installRust(): void {
   const prefix = join(homedir(), '.cache', 'ottla-rust');
   const args = ['create', '-qy', '-p', prefix, '-c', 'conda-forge', '--no-deps', 'rust'];
   if (spawnSync('micromamba', args, { stdio: 'inherit' }).status === 0) {
@@ -76,9 +74,9 @@ function installRust() {
   } else console.error('Rust comes from conda-forge. Install micromamba, or install Rust with rustup.');
 }
 
-function unpack(packages) {
+function unpack(packages: readonly string[]): void {
   mkdirSync(unpackedPath, { recursive: true });
-  const options = { cwd: unpackedPath, stdio: ['ignore', 'inherit', 'inherit'] };
+  const options: SpawnSyncOptions = { cwd: unpackedPath, stdio: ['ignore', 'inherit', 'inherit'] };
   spawnSync('apt-get', ['download', ...packages], options);
   for (const file of readdirSync(unpackedPath).filter((name) => name.endsWith('.deb'))) {
     spawnSync('dpkg-deb', ['--extract', file, '.'], options);
@@ -92,15 +90,15 @@ if (unknown.length > 0) {
   console.error(`unknown: ${unknown.join(', ')}; known: ${Object.keys(tools).join(', ')}`);
   process.exit(2);
 }
-const missing = asked.filter((name) => !runs(tools[name].check));
+const missing = asked.filter((name) => !runs(tools[name]!.check));
 if (missing.length > 0) {
   console.log(`installing ${missing.join(', ')}`);
   if (!aptGet('update')) console.error('apt-get update failed; trying with the lists there are');
-  aptGet('install', '-y', '--no-install-recommends', ...missing.flatMap((name) => tools[name].packages));
-  const unpacked = missing.flatMap((name) => tools[name].unpacked ?? []);
+  aptGet('install', '-y', '--no-install-recommends', ...missing.flatMap((name) => tools[name]!.packages));
+  const unpacked = missing.flatMap((name) => tools[name]!.unpacked ?? []);
   if (unpacked.length > 0) unpack(unpacked);
   if (missing.includes('rust')) installRust();
 }
-const still = asked.filter((name) => !runs(tools[name].check));
+const still = asked.filter((name) => !runs(tools[name]!.check));
 if (still.length > 0) console.error(`could not be installed: ${still.join(', ')}`);
 process.exitCode = still.length > 0 ? 1 : 0;

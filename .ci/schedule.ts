@@ -1,23 +1,21 @@
 // Decides when each part starts.
-
-/** @typedef {import('./parts.js').Part} Part */
+import type { Part } from './parts.ts';
 
 /** Parts may exceed the cores by this factor, so that one computes while another waits. */
 const OVERCOMMIT = 1.5;
 
-/** @type {(parts: Part[], cores: number) => boolean} */
-function fitTogether(parts, cores) {
+function fitTogether(parts: Part[], cores: number): boolean {
   if (parts.some(({ alone }) => alone) || parts.filter(({ exclusive }) => exclusive).length > 1) return false;
-  return parts.reduce((load, { cpuSeconds, seconds }) => load + cpuSeconds / seconds, 0) <= cores;
+  return parts.reduce((load, { cpuSeconds = 0, seconds = 1 }) => load + cpuSeconds / seconds, 0) <= cores;
 }
 
-/**
- * Starts each part once it fits beside the running ones.
- * @type {(parts: readonly Part[], machine: { cores: number, run(part: Part): Promise<void> }) => Promise<void>}
- */
-export async function runScheduled(parts, { cores, run }) {
+/** Starts each part once it fits beside the running ones. */
+export async function runScheduled(
+  parts: readonly Part[],
+  { cores, run }: { cores: number; run(part: Part): Promise<void> },
+): Promise<void> {
   const waiting = new Set(parts);
-  const running = new Map();
+  const running = new Map<Part, Promise<unknown>>();
   for (;;) {
     for (const part of waiting) {
       if (running.size === 0 || fitTogether([part, ...running.keys()], cores * OVERCOMMIT)) {

@@ -1,9 +1,8 @@
 // Writes a method for each definition that has a signature.
-import { declarations, definitions } from './declarations.js';
+import { type Definition, declarations, definitions } from './declarations.ts';
 
-/** @type {(definition: (typeof definitions)[number]) => string} */
-function methodOf({ name, doc, input, output, details: { signature, summary, example } }) {
-  const [method, ...parameters] = signature.match(/\w+\??/g);
+function methodOf({ name, doc, input, output, details: { signature, summary, example } }: Definition): string {
+  const [method, ...parameters] = signature!.match(/\w+\??/g)!;
   const parts = input.type === 'TSIntersectionType' ? input.types : [input];
   const members = parts.flatMap((part) => part.members ?? []);
   const fields = new Map(members.map(({ key, typeAnnotation }) => [key.name, typeAnnotation.typeAnnotation.text]));
@@ -19,21 +18,20 @@ function methodOf({ name, doc, input, output, details: { signature, summary, exa
 
   const checked = options && `optional(${options.replace('?', '')}, ${example ? JSON.stringify(example) : ''})`;
   let argument = `{ ${options ? `...${checked},` : ''} ${positional} }`;
-  if (options && positional.length === 0) argument = options.endsWith('?') || example ? checked : options;
+  if (options && positional.length === 0) argument = options.endsWith('?') || example ? checked! : options;
   const typed = parameters.map((parameter) => `${parameter}: ${fields.get(parameter) ?? optionTypes.join(' & ')}`);
   const [result, keyword] = output.text === 'null' ? ['void', 'await'] : [output.text, 'return'];
   return `/*${doc ?? `* ${summary}. `}*/
     async ${method}(${typed}): Promise<${result}> { ${keyword} this.#call('${name}', ${argument}); }`;
 }
 
-/** @returns {string} */
-export function methodsSource() {
-  const plain = definitions.filter(({ details }) => details.signature);
+export function methodsSource(): string {
+  const plain = definitions.filter(({ details }) => details['signature']);
   const words = new Set(
     plain.flatMap(({ input, output }) => `${input.text} ${output.text}`.match(/\b[A-Z]\w+/g) ?? []),
   );
   const types = ['Backend', ...words].filter((word) => word !== 'NoInput' && declarations.has(word));
-  return `${types.map((type) => `import type { ${type} } from './${declarations.get(type).file}';`).join('\n')}
+  return `${types.map((type) => `import type { ${type} } from './${declarations.get(type)!.file}';`).join('\n')}
     import { optional } from './optional.ts';
 
     /** The methods of \`Testkit\` that only pass their arguments to an operation. */
