@@ -104,6 +104,11 @@ jobs:
       fail-fast: false
       matrix:
         os: [ubuntu-latest, macos-latest, windows-latest]
+        node: ["26"]
+        # Later releases have built-ins that the oldest supported one lacks.
+        include:
+          - os: ubuntu-latest
+            node: 26.0.0
     runs-on: ${{ matrix.os }}
     timeout-minutes: 45
     steps:
@@ -112,7 +117,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-node@v6
         with:
-          node-version: 26
+          node-version: ${{ matrix.node }}
       - run: npm ci
       # With CI=true a skipped test fails, and some tests need Linux or namespaces.
       - run: CI=false npm test
