@@ -3,7 +3,7 @@
  * schema. Each subschema is instead an `allOf` whose one entry is generated when the library reaches it. That is where
  * steps and depth are counted, references are followed, and patterns run on RE2.
  */
-import type { Schema, ValidationResult } from '@cfworker/json-schema';
+import type { SchemaObject as Schema, ValidationResult, Validator } from '@cfworker/json-schema';
 import { requireFrom } from '../../../base/require.ts';
 import { type Json, JsonNumber, type JsonObject } from '../../json/exact-json.ts';
 import { ValueError } from '../parsed-schema.ts';
@@ -16,7 +16,9 @@ import { refusal, valueErrorOf } from './value-errors.ts';
 
 type Library = typeof import('@cfworker/json-schema');
 
-let library: Library | undefined;
+/** The validator indexes its schema when it is created, so the schema to apply is put into this list afterwards. */
+const rootParts: Schema[] = [];
+let validator: Validator | undefined;
 
 const STEPS_MAX = 100_000;
 /** These are spent in vain on a value that is refused or needs more. */
@@ -29,6 +31,12 @@ const FORMATTED_LENGTH_MAX = 2048;
 /** This leaves out the library's `url`, which takes exponential time, and `regex`, which compiles the value. */
 const FORMATS =
   /^(?:date|time|date-time|duration|uri|uri-reference|uri-template|email|hostname|ipv[46]|uuid|(?:relative-)?json-pointer)$/;
+
+/** The library's own check also refuses labels that IDNA reserves, such as "db--1", which RFC 1123 allows. */
+function isHostname(text: string): boolean {
+  const name = text.replace(/\.$/, '');
+  return name.length <= 253 && name.split('.').every((label) => /^(?!-)[a-z\d-]{1,63}(?<!-)$/i.test(label));
+}
 
 function overLimit(limit: string): ValueError {
   return new ValueError(
@@ -58,7 +66,7 @@ export function validateValue(value: Json, root: SchemaNode, budget = validation
     const { valid, errors } = new Validation(budget).byLibrary(root, value);
     if (!valid) throw valueErrorOf(errors, value);
   } catch (error) {
-    // The library passes lists of errors as arguments, and puts names into URIs.
+    // The library's errors have the names of properties in URIs.
     if (error instanceof RangeError) throw overLimit('the call stack');
     throw error instanceof URIError ? new ValueError('', 'has a property name that is not valid Unicode') : error;
   }
@@ -87,9 +95,16 @@ class Validation {
 
   byLibrary(node: SchemaNode, value: Json): ValidationResult {
     // scripts/build.js replaces this call, so that the library is in the bundle and still loads on first use.
-    library ??= requireFrom(import.meta.url)('@cfworker/json-schema') as Library;
-    const schema = this.lazy(node, () => value);
-    return library.validate(this.view(value), schema, '2020-12', {});
+    const library = (): Library => requireFrom(import.meta.url)('@cfworker/json-schema') as Library;
+    validator ??= new (library().Validator)({ allOf: rootParts }, { formats: { hostname: isHostname } });
+    const depth = this.#scope.length;
+    rootParts[0] = this.lazy(node, () => value);
+    try {
+      return validator.validate(this.view(value));
+    } finally {
+      rootParts.length = 0;
+      this.#leaveTo(depth);
+    }
   }
 
   /** Applies the simple schemas itself, and asks the library about the others. */
@@ -98,12 +113,13 @@ class Validation {
     if (this.#isAcceptedScalar(node, value)) return true;
     if (!isSimple(node)) return this.byLibrary(node, value).valid;
 
+    const depth = this.#scope.length;
     this.#enter(node);
     this.#spendOn(value);
     const { constraints } = node;
     const isAccepted =
       this.#passesCombinations(node, value) && (constraints === undefined || this.#meets(constraints, value));
-    this.#leave();
+    this.#leaveTo(depth);
     return isAccepted;
   }
 
@@ -166,12 +182,21 @@ class Validation {
 
   /** `subject` returns the value to which the library is applying the schema. */
   lazy(node: SchemaNode, subject: () => Json): Schema {
-    // The library only iterates over `entries()`.
-    const entries = () => {
-      const value = subject();
-      return this.#isAcceptedScalar(resolved(node), value) ? [] : this.#apply(resolved(node), value);
+    const depth = this.#scope.length;
+    const parts = (): Schema[] => {
+      // The library does not report that it has finished with a schema, so the earlier ones are left here.
+      this.#leaveTo(depth);
+      const [value, target] = [subject(), resolved(node)];
+      if (this.#isAcceptedScalar(target, value)) return [];
+      this.#enter(target);
+      return [this.#schemaFor(target, value)];
     };
-    return { allOf: { entries } as unknown as Schema[] };
+    // The library reads this once each time that it applies the schema.
+    return {
+      get allOf() {
+        return parts();
+      },
+    };
   }
 
   /** Most of a value is scalars with simple schemas, which are much cheaper here. False leaves the verdict to the library. */
@@ -190,20 +215,13 @@ class Validation {
     return !isBranch && anyOf.some((branch) => this.#isAcceptedScalar(resolved(branch), value, true));
   }
 
-  *#apply(node: SchemaNode, value: Json): Generator<[number, Schema]> {
-    this.#enter(node);
-    yield [0, this.#schemaFor(node, value)];
-    this.#leave();
-  }
-
   #enter(node: SchemaNode): void {
     this.#budget.enter();
     this.#scope.push(node.resource);
   }
 
-  #leave(): void {
-    this.#scope.pop();
-    this.#budget.leave();
+  #leaveTo(depth: number): void {
+    for (; this.#scope.length > depth; this.#scope.pop()) this.#budget.leave();
   }
 
   #schemaFor(node: SchemaNode, value: Json): Schema {

@@ -1,5 +1,5 @@
 /** Chooses the most helpful of the validator library's errors, and words it like those of the other formats. */
-import type { InstanceType, OutputUnit, Schema } from '@cfworker/json-schema';
+import type { InstanceType, OutputUnit, SchemaObject as Schema } from '@cfworker/json-schema';
 import { counted } from '../../../base/phrases.ts';
 import type { Json } from '../../json/exact-json.ts';
 import { ValueError } from '../parsed-schema.ts';

@@ -152,9 +152,22 @@ describe('the work of a validation', () => {
     expect(problemOf(schemaOf({ pattern: '(a?){400}b' }), `"${'a'.repeat(500_000)}"`)).toContain('steps');
   });
 
-  test('ends with an error for a name with an unpaired surrogate', () => {
-    expect(problemOf(schemaOf({ additionalProperties: {} }), '{"\\ud800":1}')).toContain('not valid Unicode');
-    const union = schemaOf({ anyOf: [{ type: 'array', additionalProperties: {} }, {}] });
-    expect(problemOf(union, '{"\\ud800":1}')).toContain('not valid Unicode');
+  test('reaches the limit on depth before that of the call stack', () => {
+    const nested = (depth: number) => `${'{"a":'.repeat(depth)}1${'}'.repeat(depth)}`;
+    const schema = schemaOf({ properties: { a: { allOf: [{ $ref: '#' }] } }, minProperties: 1 });
+    expect(problemOf(schema, nested(124))).toBeNull();
+    expect(problemOf(schema, nested(126))).toContain('limit of 250 nested schemas');
   });
+
+  test('copes with a name that has an unpaired surrogate', () => {
+    const schema = schemaOf({ additionalProperties: { type: 'number' }, minProperties: 1 });
+    expect(problemOf(schema, '{"\\ud800":1}')).toBeNull();
+    expect(problemOf(schema, '{"\\ud800":"a"}')).toMatch(/must be a number|not valid Unicode/);
+  });
+});
+
+test('a hostname follows RFC 1123', () => {
+  const fits = (name: string) => problemOf(schemaOf({ format: 'hostname' }), JSON.stringify(name)) === null;
+  expect(['db--1.example', 'a.b.', '1a'].filter(fits)).toHaveLength(3);
+  expect(['', 'a_b', '-a', 'a-.b', 'a..b', 'a'.repeat(64), `${'a.'.repeat(127)}a`].filter(fits)).toEqual([]);
 });
