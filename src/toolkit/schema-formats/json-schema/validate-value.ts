@@ -1,6 +1,6 @@
 /**
  * Validates a value with @cfworker/json-schema. The library has no limits and no hooks, so it never sees the user's
- * schema. Each subschema is instead an `allOf` whose one entry is generated when the library reaches it. That is where
+ * schema. Each subschema is instead generated when the library reaches it. That is where
  * steps and depth are counted, references are followed, and patterns run on RE2.
  */
 import type { SchemaObject as Schema, ValidationResult, Validator } from '@cfworker/json-schema';
@@ -183,20 +183,21 @@ class Validation {
   /** `subject` returns the value to which the library is applying the schema. */
   lazy(node: SchemaNode, subject: () => Json): Schema {
     const depth = this.#scope.length;
-    const parts = (): Schema[] => {
+    const generate = (): Schema => {
       // The library does not report that it has finished with a schema, so the earlier ones are left here.
       this.#leaveTo(depth);
       const [value, target] = [subject(), resolved(node)];
-      if (this.#isAcceptedScalar(target, value)) return [];
+      if (this.#isAcceptedScalar(target, value)) return {};
       this.#enter(target);
-      return [this.#schemaFor(target, value)];
+      return this.#schemaFor(target, value);
     };
-    // The library reads this once each time that it applies the schema.
-    return {
-      get allOf() {
-        return parts();
-      },
+    let schema: Schema = {};
+    // The library reads `$ref` first each time that it applies a schema. An `allOf` around it would double the stack.
+    const get = (_: Schema, keyword: string): unknown => {
+      if (keyword === '$ref') schema = generate();
+      return schema[keyword];
     };
+    return new Proxy<Schema>({}, { get });
   }
 
   /** Most of a value is scalars with simple schemas, which are much cheaper here. False leaves the verdict to the library. */
