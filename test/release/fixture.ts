@@ -26,7 +26,7 @@ export interface Expectation {
   readonly state: StoredState;
 }
 
-/** A release that changes a format has a folder here. The path also holds for the script that loads this module from dist/. */
+/** A release that changes a format has a folder here. */
 export const releasesPath = join(repositoryPath, 'test/release');
 
 export const releases = readdirSync(releasesPath, { withFileTypes: true })

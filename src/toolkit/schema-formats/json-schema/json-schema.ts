@@ -61,10 +61,8 @@ class JsonSchema implements ParsedSchema {
   }
 
   encode(value: Json): EncodedValue {
-    const text = printExactJson(value);
-    // Only a lone surrogate is printed like this, and only the library refuses one in a name.
-    if (text.includes('\\ud') || !isQuicklyAccepted(value, this.#root)) validateValue(value, this.#root);
-    return { messagePath: Buffer.alloc(0), payload: Buffer.from(text) };
+    if (!isQuicklyAccepted(value, this.#root)) validateValue(value, this.#root);
+    return { messagePath: Buffer.alloc(0), payload: Buffer.from(printExactJson(value)) };
   }
 
   /** Serializers do not validate by default, so a payload that does not fit the schema is still shown. */

@@ -33,8 +33,7 @@ const FORMATS =
   /^(?:date|time|date-time|duration|uri|uri-reference|uri-template|email|hostname|ipv[46]|uuid|(?:relative-)?json-pointer)$/;
 
 /** The library's own check also refuses labels that IDNA reserves, such as "db--1", which RFC 1123 allows. */
-function isHostname(text: string): boolean {
-  const name = text.replace(/\.$/, '');
+function isHostname(name: string): boolean {
   return name.length <= 253 && name.split('.').every((label) => /^(?!-)[a-z\d-]{1,63}(?<!-)$/i.test(label));
 }
 
@@ -94,7 +93,7 @@ class Validation {
   }
 
   byLibrary(node: SchemaNode, value: Json): ValidationResult {
-    // scripts/build.js replaces this call, so that the library is in the bundle and still loads on first use.
+    // scripts/build-bundle.js replaces this call, so that the library is in the bundle and still loads on first use.
     const library = (): Library => requireFrom(import.meta.url)('@cfworker/json-schema') as Library;
     validator ??= new (library().Validator)({ allOf: rootParts }, { formats: { hostname: isHostname } });
     const depth = this.#scope.length;

@@ -21,7 +21,6 @@ import {
   type Toolchain,
 } from '../../../support/toolchain.ts';
 
-// The benchmarks run this file from dist/.
 const here = join(repositoryPath, 'test', 'compat', 'schemas', 'clients');
 export const SCHEMA_FILES = join(here, 'files');
 

@@ -168,6 +168,6 @@ describe('the work of a validation', () => {
 
 test('a hostname follows RFC 1123', () => {
   const fits = (name: string) => problemOf(schemaOf({ format: 'hostname' }), JSON.stringify(name)) === null;
-  expect(['db--1.example', 'a.b.', '1a'].filter(fits)).toHaveLength(3);
-  expect(['', 'a_b', '-a', 'a-.b', 'a..b', 'a'.repeat(64), `${'a.'.repeat(127)}a`].filter(fits)).toEqual([]);
+  expect(['db--1.example', 'a.b', '1a'].filter(fits)).toHaveLength(3);
+  expect(['', 'a.b.', 'a_b', '-a', 'a-.b', 'a..b', 'a'.repeat(64), `${'a.'.repeat(127)}a`].filter(fits)).toEqual([]);
 });
