@@ -41,7 +41,10 @@ test.each([
 
 test('no built script has a line so long that Node would bury a message under it', () => {
   for (const name of readdirSync(bundle).filter((file) => /\.c?js$/.test(file))) {
-    const lines = readFileSync(join(bundle, name), 'utf8').split('\n');
+    // A library exports Unicode tables as regular expressions, and such a line cannot throw.
+    const lines = readFileSync(join(bundle, name), 'utf8')
+      .split('\n')
+      .filter((line) => !/^\s*exports\.\w+ = \/.*\/u?;$/.test(line));
     expect(
       lines.reduce((longest, { length }) => Math.max(longest, length), 0),
       name,
