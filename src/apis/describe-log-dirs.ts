@@ -69,10 +69,7 @@ function oneOf(topics: NonNullable<DescribeLogDirsRequest['topics']>) {
 }
 
 function byTopic(logs: readonly DescribedLog[]) {
-  const topics = new Map<string, DescribedLog[]>();
-  for (const log of logs) {
-    topics.getOrInsertComputed(log.topic, () => []).push(log);
-  }
+  const topics = Map.groupBy(logs, (log) => log.topic);
   return [...topics].map(([name, partitions]) => ({
     name,
     partitions: partitions.map(({ partition, sizeInBytes, offsetLag, isFuture }) => ({

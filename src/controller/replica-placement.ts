@@ -154,10 +154,7 @@ class Rack {
 
 /** Groups the brokers into racks sorted by name. The brokers without a rack come first. */
 function racksOf(brokers: readonly UsableBroker[], random: SeededRandom): Rack[] {
-  const byRack = new Map<string | null, UsableBroker[]>();
-  for (const broker of brokers) {
-    byRack.getOrInsertComputed(broker.rack, () => []).push(broker);
-  }
+  const byRack = Map.groupBy(brokers, (broker) => broker.rack);
   const sorted = [...byRack].sort(([a], [b]) => {
     if (a === null || b === null) return a === b ? 0 : a === null ? -1 : 1;
     return a < b ? -1 : 1;

@@ -707,9 +707,6 @@ function nameOf({ topic, partition }: Partition): { readonly topic: string; read
 }
 
 function byTopic(positions: readonly FollowedPosition[]): [string, FollowedPosition[]][] {
-  const topics = new Map<string, FollowedPosition[]>();
-  for (const position of positions) {
-    topics.getOrInsertComputed(position.topicId, () => []).push(position);
-  }
+  const topics = Map.groupBy(positions, (position) => position.topicId);
   return [...topics];
 }

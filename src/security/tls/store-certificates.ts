@@ -46,8 +46,7 @@ function hasCycle(certificates: readonly X509Certificate[]): boolean {
   let rest = certificates.filter((certificate) => !certificate.checkIssued(certificate));
   for (let count = Number.POSITIVE_INFINITY; rest.length < count;) {
     count = rest.length;
-    const bySubject = new Map<string, X509Certificate[]>();
-    for (const each of rest) bySubject.getOrInsertComputed(keyOf(each.subject), () => []).push(each);
+    const bySubject = Map.groupBy(rest, (each) => keyOf(each.subject));
     rest = rest.filter((each) => bySubject.get(keyOf(each.issuer))?.some((issuer) => each.checkIssued(issuer)));
   }
   return rest.length > 0;

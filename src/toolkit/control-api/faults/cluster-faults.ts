@@ -53,10 +53,7 @@ export async function listFaults(session: Session): Promise<FaultStatus[]> {
 
 /** This includes the faults that `untilRestart` has ended on every broker, and the removed ones that await verification. */
 async function reportsByFault({ cluster }: Session): Promise<FaultReport[][]> {
-  const byId = new Map<string, FaultReport[]>();
-  for (const report of (await callMembers(cluster, reportFaults, null)).flat()) {
-    byId.getOrInsertComputed(report.id, () => []).push(report);
-  }
+  const byId = Map.groupBy((await callMembers(cluster, reportFaults, null)).flat(), (report) => report.id);
   return [...byId.values()];
 }
 
