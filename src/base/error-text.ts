@@ -1,3 +1,4 @@
+// The console's type check reaches this file through type imports, and its own library is older.
 /// <reference lib="es2026.error" />
 /** Converts a caught value, which may be anything, to text or to an Error. */
 

@@ -212,7 +212,7 @@ function newTypeIndex(): TypeIndex {
   return { literal: new Map(), prefixed: new Map(), prefixLengths: new Map(), bySubject: new Map() };
 }
 
-/** Returns the value of `key`, which is created and stored first if it is missing. */
+/** This is `getOrInsertComputed`, which the console's type check lacks. The console imports types through this file. */
 export function entryOf<K, V>(map: Map<K, V>, key: K, create: () => V): V {
   let value = map.get(key);
   if (value === undefined) {

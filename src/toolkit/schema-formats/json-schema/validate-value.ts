@@ -65,8 +65,8 @@ export function validateValue(value: Json, root: SchemaNode, budget = validation
     const { valid, errors } = new Validation(budget).byLibrary(root, value);
     if (!valid) throw valueErrorOf(errors, value);
   } catch (error) {
-    // The library's errors have the names of properties in URIs.
     if (error instanceof RangeError) throw overLimit('the call stack');
+    // The library's errors have the names of properties in URIs.
     throw error instanceof URIError ? new ValueError('', 'has a property name that is not valid Unicode') : error;
   }
 }
