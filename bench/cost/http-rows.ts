@@ -98,6 +98,7 @@ const COVERED: readonly OperationName[] = [
   'removeAcls',
   'checkAcl',
   'listUsers',
+  'isStartupUser',
   'setUser',
   'deleteUser',
   'listQuotas',

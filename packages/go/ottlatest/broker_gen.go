@@ -204,6 +204,11 @@ func (b *Broker) Users(ctx context.Context) ([]SCRAMUser, error) {
 	return fetch[[]SCRAMUser](ctx, b, get("users"))
 }
 
+// IsStartupUser reports whether a user has a password from the start options, which no call can change.
+func (b *Broker) IsStartupUser(ctx context.Context, user string) (bool, error) {
+	return fetch[bool](ctx, b, get("users", user, "startup"))
+}
+
 // SetUser adds a SCRAM user, or changes the password of one.
 func (b *Broker) SetUser(ctx context.Context, name string, password string, options UserOptions) error {
 	body := struct {

@@ -15,7 +15,7 @@ export const HAND_WRITTEN = `createTopic addPartitions trimTopic records produce
 /** The methods that `Kafka` leaves out, because they are rare in tests or belong to a handle. */
 export const BROKER_ONLY = `BrowseRecords TailRecords ExportRecords RecordAt StartChaos
   ChaosStatus ChaosReport StopChaos WaitForCrash FinishCrash Info AddFault FaultStatus WaitForFault ReleaseFault
-  RemoveFault FaultChoices GroupOverviews Snapshots TopicStatistics`.split(/\s+/);
+  RemoveFault FaultChoices GroupOverviews IsStartupUser Snapshots TopicStatistics`.split(/\s+/);
 
 /** By default, a method has the name of its operation, and takes the required inputs and a struct of the others. */
 export const SIGNATURES: Table = {

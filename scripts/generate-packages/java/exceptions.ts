@@ -82,6 +82,7 @@ export const METHODS: Record<string, Record<string, Method>> = {
     acls: of('listAcls', 'Lists the ACLs that match.'),
     checkAcl: of('checkAcl', 'Reports whether a principal may do something, and which ACL decides.'),
     users: of('listUsers', 'Lists the users that have SCRAM credentials, which those of the start do not.'),
+    isStartupUser: of('isStartupUser', 'Reports whether a user has a password from the start options.'),
     deleteUser: of('deleteUser', "Deletes a user's SCRAM credentials. Its ACLs and its open connections remain."),
     quotas: of('listQuotas', 'Lists the client quotas.'),
   },

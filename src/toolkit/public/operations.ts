@@ -381,6 +381,10 @@ export const DEFINITIONS = {
     needs: ['DESCRIBE CLUSTER'],
     command: 'users list',
   }),
+  isStartupUser: define('GET /users/{user}/startup')<{ user: string }, boolean>({
+    summary: 'Report whether a user has a password from the start options, which no call can change',
+    needs: ['ALTER CLUSTER'],
+  }),
   /** Adds a SCRAM user, or changes the password of one. */
   setUser: define('POST /users/{user}')<UserOptions & { user: string }, null>({
     summary: 'Add a SCRAM user or change its password',

@@ -47,6 +47,7 @@ ROUTES = {
     "removeAcls": ("POST", "/acls/remove"),
     "checkAcl": ("GET", "/acls/check"),
     "listUsers": ("GET", "/users"),
+    "isStartupUser": ("GET", "/users/{user}/startup"),
     "setUser": ("POST", "/users/{user}"),
     "deleteUser": ("DELETE", "/users/{user}"),
     "listQuotas": ("GET", "/quotas"),

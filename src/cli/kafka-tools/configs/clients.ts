@@ -7,7 +7,6 @@ import type { ClientSession } from '../../../toolkit/client/client-session.ts';
 import { DEFAULT_ENTITY, listQuotas, setQuotas } from '../../../toolkit/control-api/security/quotas.ts';
 import {
   deleteCredentials,
-  isStartupUser,
   listUsers,
   setUser,
   startupUserError,
@@ -106,7 +105,9 @@ async function alterCredentials(connection: Connection, user: string, changes: C
     return { mechanism, credential: { password, iterations } };
   });
 
-  if (await isStartupUser(await inBrokerIfServed({ ...connection, http: httpBackend(connection) }), user)) {
+  const run = await inBrokerIfServed({ ...connection, http: httpBackend(connection) });
+  // If the call fails, the Kafka requests below report the cause as Kafka's tool does.
+  if (await run('isStartupUser', { user }).catch(() => false)) {
     // As in `ottla users delete`, a stored password is still revoked.
     let outcome = '';
     for (const { mechanism, credential } of parsed) {

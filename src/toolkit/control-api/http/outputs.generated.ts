@@ -51,6 +51,7 @@ export const OUTPUTS = {
   removeAcls: { type: 'array', items: { $ref: '#/components/schemas/Acl' } },
   checkAcl: { $ref: '#/components/schemas/AclDecision' },
   listUsers: { type: 'array', items: { $ref: '#/components/schemas/ScramUser' } },
+  isStartupUser: { type: 'boolean' },
   setUser: null,
   deleteUser: null,
   listQuotas: { type: 'array', items: { $ref: '#/components/schemas/ClientQuota' } },

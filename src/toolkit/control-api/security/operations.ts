@@ -64,6 +64,10 @@ export const securityOperations = {
       isInBroker(session) ? checkWithAuthorizer(session, query) : checkWithListedAcls(session, query),
   },
   listUsers: { input: noInput, run: listUsers },
+  isStartupUser: {
+    input: () => v.strictObject({ user: user() }),
+    run: async (session, input) => isStartupUser(session, input.user),
+  },
   setUser: {
     input: () => v.strictObject({ user: user(), ...credentialFields() }),
     async run(session, input) {
@@ -134,8 +138,11 @@ function isInBroker(session: ClientSession): session is Session {
   return 'cluster' in session;
 }
 
+function isStartupUser(session: ClientSession, userName: string): boolean {
+  return isInBroker(session) && session.cluster.home.isStartupUser(userName);
+}
+
 /** No request can revoke the password of such a user, so a call must not appear to have done that. */
 function refuseStartupUser(session: ClientSession, userName: string, consequence: string): void {
-  if (!isInBroker(session) || !session.cluster.home.isStartupUser(userName)) return;
-  throw startupUserError(userName, consequence);
+  if (isStartupUser(session, userName)) throw startupUserError(userName, consequence);
 }

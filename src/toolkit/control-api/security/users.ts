@@ -94,18 +94,6 @@ export function startupUserError(name: string, consequence: string): TestkitErro
   return new TestkitError('OTTLA_INVALID_ARGUMENT', message, { kafkaError: 'POLICY_VIOLATION' });
 }
 
-/**
- * Asks a broker whether a user has a password from its start. `setUser` refuses such a user before it refuses an empty
- * password, so the call changes nothing.
- */
-export async function isStartupUser(
-  run: (name: 'setUser', input: { user: string; password: string }) => Promise<unknown>,
-  user: string,
-): Promise<boolean> {
-  const error = await run('setUser', { user, password: '' }).catch((cause: unknown) => cause);
-  return error instanceof TestkitError && error.kafkaError === 'POLICY_VIOLATION';
-}
-
 type Alteration = InputOf<typeof alterUserScramCredentialsRequest>;
 
 /** Kafka refuses a request that names a user twice, so each mechanism takes its own. Returns whether anything changed. */

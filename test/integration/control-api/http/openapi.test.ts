@@ -129,7 +129,8 @@ describe('the OpenAPI description', () => {
     await use('checkAcl', {}, undefined, '?principal=bob&operation=WRITE&topic=orders');
     await use('setUser', { user: 'bob' }, { password: 'secret' });
     await use('setQuotas', {}, { user: 'bob', quotas: { producer_byte_rate: 1024 } });
-    for (const name of ['listAcls', 'listUsers', 'listQuotas', 'deleteUser'] as const) await use(name, { user: 'bob' });
+    for (const name of ['listAcls', 'listUsers', 'isStartupUser', 'listQuotas', 'deleteUser'] as const)
+      await use(name, { user: 'bob' });
     await use('removeAcls', {}, { acls });
 
     const encoded = { topic: 'encoded', subject: 'encoded-value' };

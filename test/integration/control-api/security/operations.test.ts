@@ -70,6 +70,7 @@ test('HTTP checks the permission before it reads the body', async () => {
   for (const path of ['acls', 'acls/remove', 'users/x', 'quotas'])
     expect(await statusOf(path, { method: 'POST', body: '{' })).toBe(403);
   for (const path of ['acls', 'users', 'quotas']) expect(await statusOf(path)).toBe(200);
+  expect(await statusOf('users/admin/startup')).toBe(403);
 });
 
 test('no error quotes a password', async () => {

@@ -630,6 +630,14 @@ class PlainApi(BaseApi):
         """Lists the users that have SCRAM credentials, which those of the start do not."""
         return self._port.call("listUsers", list[models.ScramUser])
 
+    def is_startup_user(self, user: str) -> bool:
+        """Reports whether a user has a password from the start options, which no call can change.
+
+        Args:
+            user: The name that the user logs in with.
+        """
+        return self._port.call("isStartupUser", bool, user=user)
+
     def quotas(self) -> list[models.ClientQuota]:
         """List the client quotas."""
         return self._port.call("listQuotas", list[models.ClientQuota])
@@ -851,6 +859,7 @@ class AsyncPlainApi[Target](Counterpart[Target]):
     remove_acls = awaitable(PlainApi.remove_acls)
     check_acl = awaitable(PlainApi.check_acl)
     users = awaitable(PlainApi.users)
+    is_startup_user = awaitable(PlainApi.is_startup_user)
     quotas = awaitable(PlainApi.quotas)
     set_quotas = awaitable(PlainApi.set_quotas)
     kill = awaitable(PlainApi.kill)

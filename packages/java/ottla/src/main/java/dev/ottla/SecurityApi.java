@@ -85,6 +85,11 @@ public sealed interface SecurityApi permits ControlApi {
     return bindList(http(this).get("/users"), ScramUser.class);
   }
 
+  /** Reports whether a user has a password from the start options. */
+  default Boolean isStartupUser(String user) {
+    return bind(http(this).get("/users/" + segment(user) + "/startup"), Boolean.class);
+  }
+
   /** Deletes a user's SCRAM credentials. Its ACLs and its open connections remain. */
   default void deleteUser(String user) {
     http(this).delete("/users/" + segment(user));
