@@ -13,7 +13,7 @@
         <dependency>
           <groupId>com.puppycrawl.tools</groupId>
           <artifactId>checkstyle</artifactId>
-          <version>14.4.0</version>
+          <version>14.6.0</version>
         </dependency>
       </dependencies>
     </profile>
@@ -24,7 +24,7 @@
           <dependency>
             <groupId>org.springframework.boot</groupId>
             <artifactId>spring-boot-dependencies</artifactId>
-            <version>4.2.0</version>
+            <version>4.2.1</version>
             <type>pom</type>
             <scope>import</scope>
           </dependency>

@@ -20,7 +20,7 @@ const toolchain = needed.kind === 'missing' ? needed : await prepareNamespaces()
 /** PyPI has no wheel of gssapi for Linux, so this Python comes from conda-forge. */
 async function pythonWithGssapi(): Promise<string> {
   const packages = ['python=3.12', 'python-gssapi', 'pip'];
-  const libraries = ['aiokafka==0.15.0', 'confluent-kafka==2.16.2', 'kafka-python==3.0.13'];
+  const libraries = ['aiokafka==0.15.0', 'confluent-kafka==2.17.0', 'kafka-python==3.0.13'];
   const folder = await cached('python-gssapi', [...packages, ...libraries], async (cwd) => {
     const options = { cwd, timeoutMs: 600_000 };
     await runOrThrow(

@@ -29,7 +29,7 @@ const LOG4J_1 = { loggerGroup: 'org.slf4j', loggerArtifact: 'slf4j-reload4j', lo
 const LOG4J_2 = {
   loggerGroup: 'org.apache.logging.log4j',
   loggerArtifact: 'log4j-slf4j-impl',
-  loggerVersion: '2.25.4',
+  loggerVersion: '2.26.1',
 };
 
 /** Returns the class path of the release's broker, which includes its Java client. */

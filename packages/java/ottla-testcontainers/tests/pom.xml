@@ -94,7 +94,7 @@
       </plugin>
       <plugin>
         <artifactId>maven-surefire-plugin</artifactId>
-        <version>3.6.1</version>
+        <version>3.7.0</version>
       </plugin>
     </plugins>
   </build>
@@ -128,7 +128,7 @@
         <activeByDefault>true</activeByDefault>
       </activation>
       <properties>
-        <boot.version>4.2.0</boot.version>
+        <boot.version>4.2.1</boot.version>
       </properties>
       <dependencies>
         <dependency>
