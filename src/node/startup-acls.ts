@@ -1,7 +1,7 @@
 /** Adds the ACLs of `--acl-file` or the `acls` option. Every broker does so before it serves its first client. */
 
 import type { Logger } from '../base/logger.ts';
-import { pollUntil } from '../toolkit/client/admin/polling.ts';
+import { pollUntil } from '../toolkit/client/polling.ts';
 import type { TestkitNode } from '../toolkit/control-api/link/cluster-links.ts';
 import { LinkedCluster, localLink } from '../toolkit/control-api/link/linked-cluster.ts';
 import { bindingOf } from '../toolkit/control-api/security/acl-codes.ts';

@@ -5,8 +5,8 @@
 import { type ChildProcess, spawn, spawnSync } from 'node:child_process';
 import type { Feeder, Offsets, Promises } from '../../toolkit/check/feeder.ts';
 import type { InputNumbers } from '../../toolkit/check/input-numbers.ts';
-import { partitionName } from '../../toolkit/client/admin/phrases.ts';
 import type { Place } from '../../toolkit/client/delivery/record-path.ts';
+import { partitionName } from '../../toolkit/client/phrases.ts';
 import type { Session } from '../../toolkit/control-api/session.ts';
 import type { RecordData } from '../../toolkit/public/records.ts';
 import { IS_WINDOWS } from '../run/process-tree.ts';

@@ -3,7 +3,6 @@
 import type { Command } from 'commander';
 import { quoted } from '../../base/phrases.ts';
 import { flagWith, ottlaClient, type Suggestion, wording } from '../../base/suggestion.ts';
-import { listed, partitionName } from '../../toolkit/client/admin/phrases.ts';
 import {
   fenceProducer,
   hangingAt,
@@ -11,6 +10,7 @@ import {
   transactionOf,
 } from '../../toolkit/client/admin/transactions/abort.ts';
 import { checkedInput } from '../../toolkit/client/checked-input.ts';
+import { listed, partitionName } from '../../toolkit/client/phrases.ts';
 import { transactionOperations } from '../../toolkit/control-api/transactions/operations.ts';
 import { TestkitError } from '../../toolkit/public/errors.ts';
 import type { TransactionPartition } from '../../toolkit/public/transactions.ts';

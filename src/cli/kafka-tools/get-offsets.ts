@@ -1,7 +1,7 @@
 /** `kafka-get-offsets`, which prints an offset of each chosen partition. */
 import { LOOKUP_CLIENT_ID } from '../../base/client-traits.ts';
-import { type LocatedPartition, offsetsAt, partitionsOf } from '../../toolkit/client/admin/log-offsets.ts';
-import { partitionName } from '../../toolkit/client/admin/phrases.ts';
+import { type LocatedPartition, offsetsAt, partitionsOf } from '../../toolkit/client/log-offsets.ts';
+import { partitionName } from '../../toolkit/client/phrases.ts';
 import type { Tool } from './tool.ts';
 import { CONNECTION_OPTIONS } from './tool-connection.ts';
 import { ToolError } from './tool-error.ts';

@@ -9,8 +9,9 @@
  * - `excluded`: it is internal to Kafka Streams.
  * - `gap`: nothing is known of it.
  */
-import { partitionName } from '../client/admin/phrases.ts';
+
 import { isDeadLetterName } from '../client/delivery/expectation.ts';
+import { partitionName } from '../client/phrases.ts';
 import type { GroupDetails } from '../public/groups.ts';
 import type { RecordData } from '../public/records.ts';
 import { ignoreMissing } from './cluster.ts';

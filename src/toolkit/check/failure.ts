@@ -1,8 +1,8 @@
 /** Explains a FAIL: what was observed, one record's timeline, and the remedy. */
 import { quoted } from '../../base/phrases.ts';
-import { listed } from '../client/admin/phrases.ts';
 import { placeName } from '../client/delivery/ledger.ts';
 import { shownId } from '../client/delivery/record-ids.ts';
+import { listed } from '../client/phrases.ts';
 import type { ClientIdentity } from '../control-api/advice/libraries.ts';
 import { remedyFor } from '../control-api/advice/remedies.ts';
 import { findSkippedDetour } from './diverted-records.ts';

@@ -2,8 +2,9 @@
  * The source of the service's input. An input is *promised* once nobody would send it again: its offset is committed, its
  * feed command has succeeded, or its row is saved. Every experiment tests that each promised input arrives.
  */
-import { partitionName } from '../client/admin/phrases.ts';
+
 import type { Place } from '../client/delivery/record-path.ts';
+import { partitionName } from '../client/phrases.ts';
 import type { RecordData } from '../public/records.ts';
 
 /** An offset for each partition, by the partition's name. */

@@ -5,8 +5,9 @@
  *     [does it go on by itself?] → later input arrives → the missing input is promised → detours drain → quiet
  *         → nothing is missing | kill, and once more | lost, if it has been killed
  */
-import { partitionName } from '../client/admin/phrases.ts';
+
 import type { Case, Findings, ViolationKind } from '../client/delivery/ledger.ts';
+import { partitionName } from '../client/phrases.ts';
 import { isBelow, type Offsets } from './feeder.ts';
 import type { Input } from './outputs.ts';
 import { hasArrived, type Progress } from './progress.ts';

@@ -1,8 +1,8 @@
 /** Explains why the input of the run without faults does not arrive. */
 
 import { counted, quoted } from '../../base/phrases.ts';
-import { listed, partitionName } from '../client/admin/phrases.ts';
 import { shownId } from '../client/delivery/record-ids.ts';
+import { listed, partitionName } from '../client/phrases.ts';
 import { invalid } from '../public/errors.ts';
 import { assertNotDiverted, divertedTexts } from './diverted-records.ts';
 import { hasArrived } from './progress.ts';

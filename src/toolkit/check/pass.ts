@@ -1,6 +1,6 @@
 /** Says what a check that found no violation has shown, and what it has not. */
 import { counted, quoted } from '../../base/phrases.ts';
-import { listed } from '../client/admin/phrases.ts';
+import { listed } from '../client/phrases.ts';
 import type { WrittenTopic } from './account.ts';
 import { gapsOf } from './gaps.ts';
 import { outputName } from './outputs.ts';

@@ -1,6 +1,7 @@
 /** How far the service has got with its input at one moment. */
-import { partitionName } from '../client/admin/phrases.ts';
+
 import type { Case } from '../client/delivery/ledger.ts';
+import { partitionName } from '../client/phrases.ts';
 import type { GroupDetails, GroupPartition } from '../public/groups.ts';
 import { isBelow, type Offsets, type Promises } from './feeder.ts';
 import type { Input } from './outputs.ts';

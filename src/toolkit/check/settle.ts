@@ -1,5 +1,5 @@
 /** Carries out the steps of the judge. */
-import { partitionName } from '../client/admin/phrases.ts';
+import { partitionName } from '../client/phrases.ts';
 import { assertNotDiverted, findSkippedDetour } from './diverted-records.ts';
 import { judge, type Rules, type Ruling, repeatedOrReordered, type Step, type Violation } from './judge.ts';
 import { hasArrived } from './progress.ts';

@@ -1,7 +1,7 @@
 /** Finds out why a service has stopped working after a fault. */
 
-import { partitionName } from '../client/admin/phrases.ts';
 import { findingLines } from '../client/findings/failure-findings.ts';
+import { partitionName } from '../client/phrases.ts';
 import { remedyFor } from '../control-api/advice/remedies.ts';
 import { TestkitError } from '../public/errors.ts';
 import type { KafkaEvent } from '../public/events.ts';

@@ -1,9 +1,9 @@
 /** Writes the service's input to its topics. */
 
-import { partitionName } from '../client/admin/phrases.ts';
 import { topicWithOffsets } from '../client/admin/topics.ts';
 import { placeName } from '../client/delivery/ledger.ts';
 import type { Place } from '../client/delivery/record-path.ts';
+import { partitionName } from '../client/phrases.ts';
 import type { EncodedRecord } from '../client/records/encoded-record.ts';
 import { Producer } from '../client/records/producer.ts';
 import { RecordEncoder } from '../client/schemas/record-encoder.ts';

@@ -6,8 +6,8 @@
  */
 import { pause } from '../../base/abortable-waits.ts';
 import { counted } from '../../base/phrases.ts';
-import { partitionName } from '../client/admin/phrases.ts';
 import type { Place } from '../client/delivery/record-path.ts';
+import { partitionName } from '../client/phrases.ts';
 import type { ChaosReport } from '../public/chaos.ts';
 import type { ConnectedClient } from '../public/clients.ts';
 import type { Finding } from '../public/explain.ts';

@@ -4,8 +4,8 @@
  */
 import { FetchNotes } from '../../apis/evidence/fetch-notes.ts';
 import { GroupNotes } from '../../apis/evidence/group-notes.ts';
-import { partitionName } from '../client/admin/phrases.ts';
 import type { GroupStarts } from '../client/broker-insight.ts';
+import { partitionName } from '../client/phrases.ts';
 import type { NodeCalls } from './group-insight.ts';
 import type { NodeOperation } from './link/cluster-links.ts';
 

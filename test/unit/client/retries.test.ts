@@ -1,8 +1,8 @@
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { sleep } from '../../../src/base/sleep.ts';
-import { pollUntil } from '../../../src/toolkit/client/admin/polling.ts';
 import { changeTopic } from '../../../src/toolkit/client/admin/topics.ts';
 import { ClusterClient } from '../../../src/toolkit/client/cluster-client.ts';
+import { pollUntil } from '../../../src/toolkit/client/polling.ts';
 import { TestkitError } from '../../../src/toolkit/public/errors.ts';
 import { errorCode } from '../../../src/wire/errors.ts';
 import { NodeUnavailableError } from '../../../src/wire/node-client.ts';

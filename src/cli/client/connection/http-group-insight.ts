@@ -1,8 +1,8 @@
 /** Lets the CLI measure a group's lag as the broker itself does. It asks only an Ottla broker, but on any host. */
 
-import { partitionName } from '../../../toolkit/client/admin/phrases.ts';
 import type { BrokerInsight } from '../../../toolkit/client/broker-insight.ts';
 import { filledByFault } from '../../../toolkit/client/full-disks.ts';
+import { partitionName } from '../../../toolkit/client/phrases.ts';
 import { TestkitError } from '../../../toolkit/public/errors.ts';
 import type { GroupPartition, WaitCondition } from '../../../toolkit/public/groups.ts';
 import type { Backend } from '../../../toolkit/public/operations.ts';

@@ -3,10 +3,10 @@
 import { unlessAborted } from '../../../base/abortable-waits.ts';
 import { counted, quoted } from '../../../base/phrases.ts';
 import { isInternalTopic } from '../../../base/topic-name.ts';
-import { listed } from '../../../toolkit/client/admin/phrases.ts';
 import type { Delivery, RecordSource } from '../../../toolkit/client/consumer/record-source.ts';
 import { failuresSentence } from '../../../toolkit/client/filter/failures.ts';
 import { RecordMatcher } from '../../../toolkit/client/filter/record-matcher.ts';
+import { listed } from '../../../toolkit/client/phrases.ts';
 import { checkPlainSchemas } from '../../../toolkit/client/schemas/field-schemas.ts';
 import { formatDuration } from '../../../toolkit/control-api/time/duration.ts';
 import { TestkitError } from '../../../toolkit/public/errors.ts';

@@ -1,9 +1,9 @@
 /** `kafka-console-consumer`, and Confluent's variants of it, which differ only in their default formatter. */
 
 import { unlessAborted } from '../../../base/abortable-waits.ts';
-import { partitionName } from '../../../toolkit/client/admin/phrases.ts';
 import type { ClientSession } from '../../../toolkit/client/client-session.ts';
 import type { Delivery } from '../../../toolkit/client/consumer/record-source.ts';
+import { partitionName } from '../../../toolkit/client/phrases.ts';
 import type { BatchRecord } from '../../../toolkit/client/records/fetched-batches.ts';
 import { TestkitError } from '../../../toolkit/public/errors.ts';
 import type { SchemaType } from '../../../toolkit/public/schemas.ts';

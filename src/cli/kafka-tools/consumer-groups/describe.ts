@@ -11,11 +11,11 @@ import {
   type ListedBatch,
   listGroupsWithCoordinators,
 } from '../../../toolkit/client/admin/list-groups.ts';
-import { LATEST, locate, offsetsAt } from '../../../toolkit/client/admin/log-offsets.ts';
-import { partitionName } from '../../../toolkit/client/admin/phrases.ts';
 import { nullIfFailed } from '../../../toolkit/client/batches.ts';
 import type { BrokerAddress, ClusterClient } from '../../../toolkit/client/cluster-client.ts';
 import { byTopic } from '../../../toolkit/client/consumer/consumer-protocol.ts';
+import { LATEST, locate, offsetsAt } from '../../../toolkit/client/log-offsets.ts';
+import { partitionName } from '../../../toolkit/client/phrases.ts';
 import { TestkitError } from '../../../toolkit/public/errors.ts';
 import { chosenGroups, type GroupsContext, inOrder, isConsumerProtocol } from './context.ts';
 import { type Description, descriptionOf, descriptionsOf } from './description.ts';

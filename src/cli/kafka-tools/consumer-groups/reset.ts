@@ -5,9 +5,9 @@ import {
   committedOffsets,
   type PartitionOffset,
 } from '../../../toolkit/client/admin/committed-offsets.ts';
-import { type LocatedPartition, locate } from '../../../toolkit/client/admin/log-offsets.ts';
-import { partitionName } from '../../../toolkit/client/admin/phrases.ts';
 import { clampedTargets, targetOffsets } from '../../../toolkit/client/admin/target-offsets.ts';
+import { type LocatedPartition, locate } from '../../../toolkit/client/log-offsets.ts';
+import { partitionName } from '../../../toolkit/client/phrases.ts';
 import { requestError } from '../../../toolkit/client/request-errors.ts';
 import { ToolError } from '../tool-error.ts';
 import type { OptionSpecs } from '../tool-options.ts';

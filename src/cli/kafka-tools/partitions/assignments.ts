@@ -1,9 +1,9 @@
 /** Reads the replicas that partitions have, and proposes new ones. */
 
 import { placeReplicas } from '../../../controller/replica-placement.ts';
-import { partitionName } from '../../../toolkit/client/admin/phrases.ts';
 import type { ClientSession } from '../../../toolkit/client/client-session.ts';
 import type { ClusterClient } from '../../../toolkit/client/cluster-client.ts';
+import { partitionName } from '../../../toolkit/client/phrases.ts';
 import { assertSuccess } from '../../../toolkit/client/request-errors.ts';
 import { errorName } from '../../../wire/errors.ts';
 import { ToolError } from '../tool-error.ts';

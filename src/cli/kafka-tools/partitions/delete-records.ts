@@ -1,10 +1,10 @@
 /** `kafka-delete-records`, which reports each partition's result, and exits with 0 even if the broker refuses. */
 
 import type { PartitionOffset } from '../../../toolkit/client/admin/committed-offsets.ts';
-import { locate } from '../../../toolkit/client/admin/log-offsets.ts';
-import { partitionName } from '../../../toolkit/client/admin/phrases.ts';
 import { REPLICATION_TIMEOUT_MS } from '../../../toolkit/client/admin/trim.ts';
 import type { ClusterClient } from '../../../toolkit/client/cluster-client.ts';
+import { locate } from '../../../toolkit/client/log-offsets.ts';
+import { partitionName } from '../../../toolkit/client/phrases.ts';
 import { isRetriable, partitionError } from '../../../toolkit/client/request-errors.ts';
 import { TestkitError } from '../../../toolkit/public/errors.ts';
 import { errorName } from '../../../wire/errors.ts';

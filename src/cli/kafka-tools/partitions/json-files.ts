@@ -5,7 +5,7 @@ import { shortened } from '../../../base/phrases.ts';
 import { runToCompletion } from '../../../base/steps.ts';
 import { decodeText } from '../../../base/text-file.ts';
 import type { PartitionOffset } from '../../../toolkit/client/admin/committed-offsets.ts';
-import { partitionName } from '../../../toolkit/client/admin/phrases.ts';
+import { partitionName } from '../../../toolkit/client/phrases.ts';
 import { JsonLimitError, JsonReader, JsonSyntaxError } from '../../../toolkit/json/json-reader.ts';
 import { readInputFile, tolerateEncoding } from '../input-file.ts';
 import { ToolError } from '../tool-error.ts';

@@ -2,7 +2,7 @@
 
 import { inHashOrder, javaHashCode } from '../../../base/java-hash.ts';
 import { counted } from '../../../base/phrases.ts';
-import { partitionName } from '../../../toolkit/client/admin/phrases.ts';
+import { partitionName } from '../../../toolkit/client/phrases.ts';
 import { type ErrorName, errorName } from '../../../wire/errors.ts';
 import { exceptionOf } from '../exceptions.ts';
 import type { Tool, ToolContext } from '../tool.ts';

@@ -1,8 +1,8 @@
 /** The part of `kafka-reassign-partitions` that moves replicas between the log directories of a broker. */
 
 import { pause } from '../../../base/abortable-waits.ts';
-import { partitionName } from '../../../toolkit/client/admin/phrases.ts';
 import type { ClusterClient } from '../../../toolkit/client/cluster-client.ts';
+import { partitionName } from '../../../toolkit/client/phrases.ts';
 import { assertSuccess } from '../../../toolkit/client/request-errors.ts';
 import { errorName } from '../../../wire/errors.ts';
 import {

@@ -1,6 +1,6 @@
 /** `kafka-reassign-partitions`. */
 
-import { partitionName } from '../../../toolkit/client/admin/phrases.ts';
+import { partitionName } from '../../../toolkit/client/phrases.ts';
 import { exceptionFor, withException } from '../exceptions.ts';
 import type { Tool } from '../tool.ts';
 import { CONNECTION_OPTIONS, CONTROLLER_OPTION, type Connection } from '../tool-connection.ts';

@@ -1,8 +1,8 @@
 /** Brings the service to the point where it processes input and has committed in every partition, and measures it. */
 
 import { quoted } from '../../../base/phrases.ts';
-import { listed, partitionName } from '../../client/admin/phrases.ts';
 import { Expectation, saysDeadLetters } from '../../client/delivery/expectation.ts';
+import { listed, partitionName } from '../../client/phrases.ts';
 import { bypassed } from '../dependency.ts';
 import type { Experiment, Outcome } from '../experiment.ts';
 import { explainMissingOutput, neverConnected, SLOW_HINT, watchIds } from '../missing-output.ts';

@@ -11,9 +11,9 @@ import {
 } from '../../../wire/schema/describe-groups.ts';
 import { WireError } from '../../../wire/wire-error.ts';
 import type { GroupMember } from '../../public/groups.ts';
+import { partitionName } from '../phrases.ts';
 import { assertSuccess } from '../request-errors.ts';
 import { type GroupAddress, type GroupBatch, type Membership, memberIdentity, sortedAssignment } from './group-type.ts';
-import { partitionName } from './phrases.ts';
 
 const VERSION_BYTES = 2;
 const EXCHANGE = { request: describeGroupsRequest, response: describeGroupsResponse };

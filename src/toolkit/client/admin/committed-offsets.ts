@@ -8,9 +8,9 @@ import {
   offsetFetchRequest,
   offsetFetchResponse,
 } from '../../../wire/schema/offset-fetch.ts';
+import { partitionName } from '../phrases.ts';
 import { assertSuccess, nullIfUnsupported } from '../request-errors.ts';
 import type { GroupAddress, GroupBatch } from './group-type.ts';
-import { partitionName } from './phrases.ts';
 
 export interface PartitionOffset extends TopicPartition {
   readonly offset: number;

@@ -5,6 +5,9 @@ import { TestkitError } from '../../public/errors.ts';
 import type { GroupPartition, WaitCondition } from '../../public/groups.ts';
 import type { ClientSession } from '../client-session.ts';
 import type { ClusterClient } from '../cluster-client.ts';
+import { locate } from '../log-offsets.ts';
+import { listed, membersPhrase, partitionName } from '../phrases.ts';
+import { type Poll, pollUntil, type Seen } from '../polling.ts';
 import { awaitRecords } from '../records/read-topic.ts';
 import { requestError } from '../request-errors.ts';
 import { RETRY_MS } from '../retry-times.ts';
@@ -14,10 +17,7 @@ import { warnOfDeletedUnread } from './deleted-unread.ts';
 import { holdersOf } from './holders.ts';
 import { type GroupLag, lagOf } from './lag.ts';
 import { hasSubscribers } from './last-subscription.ts';
-import { locate } from './log-offsets.ts';
 import { type FoundGroup, findGroup, unknownGroup } from './membership.ts';
-import { listed, membersPhrase, partitionName } from './phrases.ts';
-import { type Poll, pollUntil, type Seen } from './polling.ts';
 import { leadersProblem } from './topic-readiness.ts';
 
 /** The input schema cannot say which of these fields belong together. */

@@ -5,9 +5,9 @@
  */
 import { counted, quoted } from '../../../base/phrases.ts';
 import type { ClientSession } from '../client-session.ts';
+import { listed, partitionName } from '../phrases.ts';
 import type { GroupLag } from './lag.ts';
 import type { FoundGroup } from './membership.ts';
-import { listed, partitionName } from './phrases.ts';
 
 export async function warnOfDeletedUnread(
   { client: { insight }, warn }: ClientSession,

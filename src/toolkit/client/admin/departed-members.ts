@@ -4,8 +4,8 @@ import { pause } from '../../../base/abortable-waits.ts';
 import { quoted } from '../../../base/phrases.ts';
 import { TestkitError } from '../../public/errors.ts';
 import type { ClientSession } from '../client-session.ts';
+import { membersPhrase } from '../phrases.ts';
 import { findGroup } from './membership.ts';
-import { membersPhrase } from './phrases.ts';
 
 const POLL_MS = 250;
 

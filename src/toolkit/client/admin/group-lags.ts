@@ -4,6 +4,7 @@ import type { GroupOverview, GroupSummary } from '../../public/groups.ts';
 import { inBatches, nullIfFailed } from '../batches.ts';
 import type { ClientSession } from '../client-session.ts';
 import type { ClusterClient } from '../cluster-client.ts';
+import { partitionName } from '../phrases.ts';
 import {
   type DescribedGroup,
   describeAll,
@@ -17,7 +18,6 @@ import { describeGroup } from './groups.ts';
 import { hasSubscribers, maySelfAssign } from './last-subscription.ts';
 import { batchesByCoordinator, type ListedBatch, listGroupsWithCoordinators } from './list-groups.ts';
 import { nextRecords } from './next-record.ts';
-import { partitionName } from './phrases.ts';
 import { sumOfLags } from './uncommitted-start.ts';
 
 type GroupWithLag = Omit<GroupOverview, 'topics'>;

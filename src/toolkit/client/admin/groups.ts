@@ -7,11 +7,11 @@ import { TestkitError } from '../../public/errors.ts';
 import type { GroupDetails } from '../../public/groups.ts';
 import type { Input } from '../../public/operations.ts';
 import type { ClientSession } from '../client-session.ts';
+import { membersPhrase } from '../phrases.ts';
 import { assertSuccess } from '../request-errors.ts';
 import type { Membership } from './group-type.ts';
 import { lagOf } from './lag.ts';
 import { existingGroup } from './membership.ts';
-import { membersPhrase } from './phrases.ts';
 
 export function describeGroup(session: ClientSession, { group }: Input<'describeGroup'>): Promise<GroupDetails> {
   return groupDetails(session, group, { fromStarts: true });

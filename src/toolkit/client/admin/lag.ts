@@ -3,14 +3,14 @@
 import { quoted } from '../../../base/phrases.ts';
 import type { TopicPartition } from '../../../base/topic-partition.ts';
 import type { GroupPartition } from '../../public/groups.ts';
+import { locate, logRanges } from '../log-offsets.ts';
+import { partitionName } from '../phrases.ts';
 import { partitionError } from '../request-errors.ts';
 import { committedOffsets } from './committed-offsets.ts';
 import { holdersOf } from './holders.ts';
 import { maySelfAssign, readTopicsOf } from './last-subscription.ts';
-import { locate, logRanges } from './log-offsets.ts';
 import type { FoundGroup } from './membership.ts';
 import { type LogPosition, type NextRecord, nextRecords } from './next-record.ts';
-import { partitionName } from './phrases.ts';
 import { type Progress, shareProgress } from './share-offsets.ts';
 import { uncommittedStart } from './uncommitted-start.ts';
 

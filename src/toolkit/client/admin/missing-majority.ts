@@ -6,8 +6,8 @@ import {
 import { metadataRequest, metadataResponse } from '../../../wire/schema/metadata.ts';
 import type { ClientSession } from '../client-session.ts';
 import type { ClusterClient } from '../cluster-client.ts';
+import { type LocatedPartition, type LogRange, logRanges, type OmitsPartition } from '../log-offsets.ts';
 import { isRetriable } from '../request-errors.ts';
-import { type LocatedPartition, type LogRange, logRanges, type OmitsPartition } from './log-offsets.ts';
 
 /** This is longer than an election takes. */
 export const CONTROLLER_WAIT_MS = 5000;

@@ -8,11 +8,11 @@ import { timeSlices } from '../../../base/time-slices.ts';
 import * as header from '../../../wire/records/record-batch.ts';
 import { RecordStream } from '../../../wire/records/record-stream.ts';
 import type { ClusterClient } from '../cluster-client.ts';
+import type { ISOLATION_LEVELS, LocatedPartition } from '../log-offsets.ts';
+import { partitionName } from '../phrases.ts';
 import { abortedBatchTest, batchesOf, readLargeBatch } from '../records/fetched-batches.ts';
 import type { FetchedPartition } from '../records/partition-requests.ts';
 import { sendFetch } from '../records/partition-requests.ts';
-import type { ISOLATION_LEVELS, LocatedPartition } from './log-offsets.ts';
-import { partitionName } from './phrases.ts';
 
 /** The first request reads little, because the first batch usually has the answer. */
 const FIRST_PARTITION_BYTES = 16 * 1024;

@@ -5,8 +5,8 @@ import type { ClientSession } from '../client-session.ts';
 import type { TopicMetadata } from '../cluster-client.ts';
 import { nullIfDenied, topicTarget } from '../configs/config-target.ts';
 import { describeConfigs } from '../configs/describe-configs.ts';
+import { partitionsOf } from '../log-offsets.ts';
 import { sendFetch } from '../records/partition-requests.ts';
-import { partitionsOf } from './log-offsets.ts';
 
 /** The default topic of Ottla's registry, of Confluent's and of Karapace. */
 const SCHEMAS_TOPIC = '_schemas';

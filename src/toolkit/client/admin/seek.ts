@@ -6,16 +6,16 @@ import type { GroupPartition } from '../../public/groups.ts';
 import type { Input } from '../../public/operations.ts';
 import type { ClientSession } from '../client-session.ts';
 import type { ClusterClient } from '../cluster-client.ts';
+import { chosenPartitions, type LocatedPartition, locate } from '../log-offsets.ts';
+import { listed, partitionName } from '../phrases.ts';
 import { partitionError } from '../request-errors.ts';
 import { commitOffsets } from './committed-offsets.ts';
 import { awaitDepartedMembers } from './departed-members.ts';
 import { groupInUse } from './groups.ts';
 import { lagOf, progressOf } from './lag.ts';
 import { readTopicsOf } from './last-subscription.ts';
-import { chosenPartitions, type LocatedPartition, locate } from './log-offsets.ts';
 import { existingGroup, type FoundGroup, findGroup } from './membership.ts';
 import { nextRecords } from './next-record.ts';
-import { listed, partitionName } from './phrases.ts';
 import { alterStartOffsets } from './share-offsets.ts';
 import { clampedTargets, outsideLog, type TargetOffset, targetOffsets } from './target-offsets.ts';
 

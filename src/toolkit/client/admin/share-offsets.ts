@@ -12,10 +12,10 @@ import {
   describeShareGroupOffsetsRequest,
   describeShareGroupOffsetsResponse,
 } from '../../../wire/schema/describe-share-group-offsets.ts';
+import { partitionName } from '../phrases.ts';
 import { assertSuccess, requestError } from '../request-errors.ts';
 import type { PartitionOffset } from './committed-offsets.ts';
 import type { GroupAddress, GroupBatch } from './group-type.ts';
-import { partitionName } from './phrases.ts';
 
 /** How far a group has come in a partition. */
 export interface Progress extends TopicPartition {

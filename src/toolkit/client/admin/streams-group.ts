@@ -5,10 +5,10 @@ import {
   streamsGroupDescribeRequest,
   streamsGroupDescribeResponse,
 } from '../../../wire/schema/streams-group-describe.ts';
+import { locate } from '../log-offsets.ts';
+import { partitionName } from '../phrases.ts';
 import { type GroupAddress, type GroupBatch, type Membership, memberIdentity, sortedAssignment } from './group-type.ts';
-import { locate } from './log-offsets.ts';
 import { describedIfPresent } from './optional-api.ts';
-import { partitionName } from './phrases.ts';
 
 type DescribedGroup = StreamsGroupDescribeResponse['groups'][number];
 type Tasks = DescribedGroup['members'][number]['assignment']['activeTasks'];

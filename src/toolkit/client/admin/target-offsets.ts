@@ -2,9 +2,9 @@
 import { TestkitError } from '../../public/errors.ts';
 import type { TrimOptions } from '../../public/topics.ts';
 import type { ClusterClient } from '../cluster-client.ts';
+import { type LocatedPartition, type LogRange, logRanges, offsetsAt } from '../log-offsets.ts';
+import { partitionName } from '../phrases.ts';
 import { requestError } from '../request-errors.ts';
-import { type LocatedPartition, type LogRange, logRanges, offsetsAt } from './log-offsets.ts';
-import { partitionName } from './phrases.ts';
 
 export interface TargetOffset extends LocatedPartition, LogRange {
   readonly offset: number;

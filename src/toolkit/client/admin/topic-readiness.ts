@@ -3,8 +3,8 @@ import { type Uuid, ZERO_UUID } from '../../../base/uuid.ts';
 import { metadataRequest, metadataResponse } from '../../../wire/schema/metadata.ts';
 import { TestkitError } from '../../public/errors.ts';
 import type { ClusterClient, TopicMetadata } from '../cluster-client.ts';
-import { LATEST, offsetsAt, partitionsOf } from './log-offsets.ts';
-import { listed, partitionName } from './phrases.ts';
+import { LATEST, offsetsAt, partitionsOf } from '../log-offsets.ts';
+import { listed, partitionName } from '../phrases.ts';
 
 /**
  * Returns null if every partition has a leader that serves requests and that all brokers agree on, and otherwise what is

@@ -16,12 +16,12 @@ import type { TopicDetails, TopicSummary } from '../../public/topics.ts';
 import { suggestion } from '../checked-input.ts';
 import type { ClientSession } from '../client-session.ts';
 import type { ClusterClient, TopicMetadata } from '../cluster-client.ts';
+import { type LocatedPartition, logRanges, type OmitsPartition, partitionsOf } from '../log-offsets.ts';
+import { partitionName } from '../phrases.ts';
+import { type Poll, pollUntil } from '../polling.ts';
 import { assertSuccess, FullDiskError, isStorageError, requestError } from '../request-errors.ts';
 import { RETRY_MS } from '../retry-times.ts';
 import { assertTopicName } from '../topic-names.ts';
-import { type LocatedPartition, logRanges, type OmitsPartition, partitionsOf } from './log-offsets.ts';
-import { partitionName } from './phrases.ts';
-import { type Poll, pollUntil } from './polling.ts';
 import { assertNotInternal, assertUnprotected } from './protected-topics.ts';
 import { deletionProblem, leadersProblem } from './topic-readiness.ts';
 

@@ -10,9 +10,9 @@ import type { TrimmedPartition } from '../../public/topics.ts';
 import type { Redirect } from '../broker-insight.ts';
 import type { ClientSession } from '../client-session.ts';
 import type { ClusterClient, TopicMetadata } from '../cluster-client.ts';
+import { chosenPartitions, partitionsOf } from '../log-offsets.ts';
+import { listed, partitionName } from '../phrases.ts';
 import { partitionError, testkitError } from '../request-errors.ts';
-import { chosenPartitions, partitionsOf } from './log-offsets.ts';
-import { listed, partitionName } from './phrases.ts';
 import { assertUnprotected, isOnlyCompacted } from './protected-topics.ts';
 import { outsideLog, targetOffsets } from './target-offsets.ts';
 

@@ -1,6 +1,7 @@
 /** The rule for the lag of a partition without a commit, which every list and description of groups follows. */
+
+import type { LogRange } from '../log-offsets.ts';
 import type { Membership } from './group-type.ts';
-import type { LogRange } from './log-offsets.ts';
 
 /**
  * Returns the offset from which the lag counts, or null if that is unknown. `seenOffset` is where the group was seen to start.

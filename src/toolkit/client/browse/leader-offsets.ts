@@ -1,7 +1,8 @@
 /** Looks up the offsets of many partitions, and tolerates the failure of some of them. */
-import type { LocatedPartition } from '../admin/log-offsets.ts';
-import { sendListOffsets } from '../admin/log-offsets.ts';
+
 import type { ClusterClient } from '../cluster-client.ts';
+import type { LocatedPartition } from '../log-offsets.ts';
+import { sendListOffsets } from '../log-offsets.ts';
 import type { Isolation } from '../records/partition-requests.ts';
 import { isRetriable } from '../request-errors.ts';
 

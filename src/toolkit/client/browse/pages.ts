@@ -19,8 +19,8 @@ import type {
 import { TestkitError } from '../../public/errors.ts';
 import type { Input } from '../../public/operations.ts';
 import type { RecordData, RecordEncoding } from '../../public/records.ts';
-import type { LogRange } from '../admin/log-offsets.ts';
 import type { ClientSession } from '../client-session.ts';
+import type { LogRange } from '../log-offsets.ts';
 import { batchesOf } from '../records/fetched-batches.ts';
 import { RESULT_BYTES_MAX } from '../records/record-collection.ts';
 import { writeRecord } from '../records/record-to-json.ts';

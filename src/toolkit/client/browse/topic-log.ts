@@ -10,6 +10,9 @@ import { timeSlices } from '../../../base/time-slices.ts';
 import { errorCode, errorName } from '../../../wire/errors.ts';
 import { describeProducersRequest, describeProducersResponse } from '../../../wire/schema/describe-producers.ts';
 import { TestkitError } from '../../public/errors.ts';
+import { nullIfFailed } from '../batches.ts';
+import type { ClientSession } from '../client-session.ts';
+import type { TopicMetadata } from '../cluster-client.ts';
 import {
   EARLIEST,
   LATEST,
@@ -18,10 +21,7 @@ import {
   MAX_TIMESTAMP,
   partitionsOf,
   sendListOffsets,
-} from '../admin/log-offsets.ts';
-import { nullIfFailed } from '../batches.ts';
-import type { ClientSession } from '../client-session.ts';
-import type { TopicMetadata } from '../cluster-client.ts';
+} from '../log-offsets.ts';
 import { type FetchedPartition, type Isolation, readError, sendFetch } from '../records/partition-requests.ts';
 import { unknownPartition } from '../records/target-topics.ts';
 import { assertSuccess, isRetriable, requestError } from '../request-errors.ts';

@@ -5,9 +5,9 @@ import { CLUSTER_RESOURCE_NAME } from '../../../security/authorization/acl-types
 import { describeLogDirsRequest, describeLogDirsResponse } from '../../../wire/schema/describe-log-dirs.ts';
 import type { TopicStatistics } from '../../public/browse.ts';
 import type { Input } from '../../public/operations.ts';
-import { EARLIEST, LATEST, type LocatedPartition, partitionsOf } from '../admin/log-offsets.ts';
 import type { ClientSession } from '../client-session.ts';
 import type { TopicMetadata } from '../cluster-client.ts';
+import { EARLIEST, LATEST, type LocatedPartition, partitionsOf } from '../log-offsets.ts';
 import { LEADER_TIMEOUT_MS, leaderOffsets, nullIfRetriable } from './leader-offsets.ts';
 
 export async function topicStatistics(

@@ -1,7 +1,7 @@
 /** Finds the outcome of a transaction whose marker a scan has not passed. */
 import * as header from '../../../wire/records/record-batch.ts';
 import type { RecordAddress, RecordTail } from '../../public/browse.ts';
-import { LATEST, type LogRange } from '../admin/log-offsets.ts';
+import { LATEST, type LogRange } from '../log-offsets.ts';
 import { abortedBatchTest, batchesOf } from '../records/fetched-batches.ts';
 import { TransactionOutcomes } from '../records/transaction-outcomes.ts';
 import type { TopicLog } from './topic-log.ts';

@@ -1,7 +1,7 @@
 /** Waits until the brokers report changed settings, so that the next command of a script finds them in effect. */
 import { TestkitError } from '../../public/errors.ts';
-import { pollUntil } from '../admin/polling.ts';
 import type { ClientSession } from '../client-session.ts';
+import { pollUntil } from '../polling.ts';
 import { unlessUnreachable } from '../request-errors.ts';
 import type { ConfigTarget } from './config-target.ts';
 import { describeConfigs } from './describe-configs.ts';

@@ -1,6 +1,6 @@
 /** Divides the partitions among the members when this client leads a classic group. */
 import type { TopicPartition } from '../../../base/topic-partition.ts';
-import { partitionName } from '../admin/phrases.ts';
+import { partitionName } from '../phrases.ts';
 
 /**
  * A member can join only if it shares an assignor with all others. The third name is that of kafkajs, and the last is the

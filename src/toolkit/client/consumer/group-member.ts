@@ -7,8 +7,8 @@ import { offsetCommitRequest, offsetCommitResponse } from '../../../wire/schema/
 import { offsetFetchRequest, offsetFetchResponse } from '../../../wire/schema/offset-fetch.ts';
 import { TestkitError } from '../../public/errors.ts';
 import type { PartitionOffset } from '../admin/committed-offsets.ts';
-import { partitionName } from '../admin/phrases.ts';
 import type { ClusterClient } from '../cluster-client.ts';
+import { partitionName } from '../phrases.ts';
 import { assertSuccess, isRetriable } from '../request-errors.ts';
 import { byTopic } from './consumer-protocol.ts';
 

@@ -1,6 +1,6 @@
 /** Says what a copy has left out, whether it has changed the retention, and whether its default partitioner looks wrong. */
 import { counted, quoted } from '../../../base/phrases.ts';
-import { listed } from '../admin/phrases.ts';
+import { listed } from '../phrases.ts';
 import { UNLIMITED_RETENTION_NOTE } from '../records/old-records.ts';
 import { otherPartitionerNote } from '../records/partitioner.ts';
 import { blockedSentence } from '../records/pending-markers.ts';

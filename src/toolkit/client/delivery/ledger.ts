@@ -2,7 +2,7 @@
 import { CHEAP_ITEMS_PER_STEP, type Steps } from '../../../base/steps.ts';
 import type { TopicPartition } from '../../../base/topic-partition.ts';
 import { TestkitError } from '../../public/errors.ts';
-import { partitionName } from '../admin/phrases.ts';
+import { partitionName } from '../phrases.ts';
 import { sampleOf } from './case-choice.ts';
 import type { Arrival, Copies } from './expectation.ts';
 import { shownId } from './record-ids.ts';

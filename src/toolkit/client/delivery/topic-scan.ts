@@ -2,11 +2,11 @@
 import { pause } from '../../../base/abortable-waits.ts';
 import { quoted } from '../../../base/phrases.ts';
 import { TestkitError } from '../../public/errors.ts';
-import { EARLIEST, LATEST } from '../admin/log-offsets.ts';
-import { listed } from '../admin/phrases.ts';
 import type { ClientSession } from '../client-session.ts';
 import { topicTarget } from '../configs/config-target.ts';
 import { describeConfigs } from '../configs/describe-configs.ts';
+import { EARLIEST, LATEST } from '../log-offsets.ts';
+import { listed } from '../phrases.ts';
 import { partitionOffsets } from '../records/partition-requests.ts';
 import { awaitMarkers } from '../records/pending-markers.ts';
 import { Reader } from '../records/reader.ts';

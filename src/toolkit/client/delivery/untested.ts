@@ -2,8 +2,8 @@
 import { counted } from '../../../base/phrases.ts';
 import type { ChaosReport } from '../../public/chaos.ts';
 import { invalid } from '../../public/errors.ts';
-import { partitionName } from '../admin/phrases.ts';
 import type { ClientSession } from '../client-session.ts';
+import { partitionName } from '../phrases.ts';
 import type { Place } from './record-path.ts';
 
 /** Rejects if one of the checked inputs was written during a run of chaos that ended without a fault. */

@@ -6,7 +6,7 @@ import { render, type Shell, type Wording } from '../../../base/suggestion.ts';
 import { TestkitError } from '../../public/errors.ts';
 import type { ExplainOptions, Explanation, Finding } from '../../public/explain.ts';
 import type { WaitCondition } from '../../public/groups.ts';
-import type { PollTimeoutError } from '../admin/polling.ts';
+import type { PollTimeoutError } from '../polling.ts';
 import { linesOf, withoutCommand } from './finding-text.ts';
 import { lateReportLine, type Reported, relevantFindings, reportLinesOf } from './report-lines.ts';
 

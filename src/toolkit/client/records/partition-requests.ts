@@ -5,9 +5,9 @@ import type { Uuid } from '../../../base/uuid.ts';
 import { errorName } from '../../../wire/errors.ts';
 import { type FetchResponse, fetchRequest, fetchResponse } from '../../../wire/schema/fetch.ts';
 import type { RecordsOptions } from '../../public/records.ts';
-import { ISOLATION_LEVELS, offsetsAt, partitionsOf } from '../admin/log-offsets.ts';
-import { partitionName } from '../admin/phrases.ts';
 import type { ClusterClient, TopicMetadata } from '../cluster-client.ts';
+import { ISOLATION_LEVELS, offsetsAt, partitionsOf } from '../log-offsets.ts';
+import { partitionName } from '../phrases.ts';
 import { assertSuccess, partitionError } from '../request-errors.ts';
 
 export type Isolation = NonNullable<RecordsOptions['isolation']>;

@@ -1,10 +1,10 @@
 import { pause } from '../../../base/abortable-waits.ts';
 import { quoted } from '../../../base/phrases.ts';
 import { listTransactionsRequest, listTransactionsResponse } from '../../../wire/schema/list-transactions.ts';
-import { LATEST } from '../admin/log-offsets.ts';
-import { listed } from '../admin/phrases.ts';
 import type { ClientSession } from '../client-session.ts';
 import type { ClusterClient, TopicMetadata } from '../cluster-client.ts';
+import { LATEST } from '../log-offsets.ts';
+import { listed } from '../phrases.ts';
 import { nullIfUnsupported } from '../request-errors.ts';
 import { partitionOffsets } from './partition-requests.ts';
 

@@ -11,9 +11,9 @@ import * as header from '../../../wire/records/record-batch.ts';
 import { RecordError } from '../../../wire/records/record-error.ts';
 import { TestkitError } from '../../public/errors.ts';
 import type { RecordData } from '../../public/records.ts';
-import { EARLIEST, LATEST } from '../admin/log-offsets.ts';
 import type { ClientSession } from '../client-session.ts';
 import type { TopicMetadata } from '../cluster-client.ts';
+import { EARLIEST, LATEST } from '../log-offsets.ts';
 import { assertTopicName } from '../topic-names.ts';
 import { abortedBatchTest, BatchDecoder, type BatchSource, batchesOf, readLargeBatch } from './fetched-batches.ts';
 import {

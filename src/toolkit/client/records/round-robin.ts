@@ -1,7 +1,7 @@
 /** Chooses the partitions of records that are spread. Each write continues where the topic's previous write ended. */
 import { TestkitError } from '../../public/errors.ts';
-import { LATEST } from '../admin/log-offsets.ts';
 import type { ClusterClient, TopicMetadata } from '../cluster-client.ts';
+import { LATEST } from '../log-offsets.ts';
 import { partitionOffsets } from './partition-requests.ts';
 
 const TOPIC_COUNT_MAX = 10_000;

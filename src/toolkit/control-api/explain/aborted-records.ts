@@ -1,7 +1,8 @@
 /** Finds out whether a group has caught up only because its topics have nothing but aborted records. */
-import { locate } from '../../client/admin/log-offsets.ts';
+
 import { nextRecords } from '../../client/admin/next-record.ts';
-import { partitionName } from '../../client/admin/phrases.ts';
+import { locate } from '../../client/log-offsets.ts';
+import { partitionName } from '../../client/phrases.ts';
 import type { Session } from '../session.ts';
 import type { PartitionCase } from './group-case.ts';
 

@@ -15,7 +15,7 @@ import type { AssignedMember } from '../../../coordinator/group/member-assignmen
 import { copyReserve } from '../../../log/directory/reserved-space.ts';
 import { ADMISSION_RESERVE_FRACTION } from '../../../log/producers/append-admission.ts';
 import type { ConnectionFate } from '../../../wire/connection-context.ts';
-import { partitionName } from '../../client/admin/phrases.ts';
+import { partitionName } from '../../client/phrases.ts';
 import type { EventKind, KafkaEvent } from '../../public/events.ts';
 import { askAll } from '../broker-insight.ts';
 import { assignedMembers } from '../cluster/assigned-members.ts';

@@ -7,7 +7,7 @@ import { timeSlices } from '../../../base/time-slices.ts';
 import { GROUP_METADATA_TOPIC } from '../../../coordinator/group/group-coordinator.ts';
 import { type GroupLag, lagOf } from '../../client/admin/lag.ts';
 import { type FoundGroup, findGroup } from '../../client/admin/membership.ts';
-import { partitionName } from '../../client/admin/phrases.ts';
+import { partitionName } from '../../client/phrases.ts';
 import type { KafkaEvent } from '../../public/events.ts';
 import type { GroupPartition } from '../../public/groups.ts';
 import { consumerLibrary } from '../advice/libraries.ts';

@@ -1,7 +1,7 @@
 /** Words the facts of general-causes.ts. */
 import { counted, quoted } from '../../../base/phrases.ts';
-import { listed, membersPhrase, partitionName } from '../../client/admin/phrases.ts';
 import type { Remedy } from '../../client/findings/finding-text.ts';
+import { listed, membersPhrase, partitionName } from '../../client/phrases.ts';
 import type { Finding } from '../../public/explain.ts';
 import type { Absence, MissingGroup, Progress } from './general-causes.ts';
 import type { GroupCase, PartitionCase, Standstill } from './group-case.ts';

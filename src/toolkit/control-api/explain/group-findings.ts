@@ -1,7 +1,7 @@
 /** Turns one group's evidence into findings, without any I/O. The table below is the only place that orders the causes. */
 
 import { counted } from '../../../base/phrases.ts';
-import { listed } from '../../client/admin/phrases.ts';
+import { listed } from '../../client/phrases.ts';
 import type { Finding } from '../../public/explain.ts';
 import * as broker from './broker-causes.ts';
 import * as brokerText from './broker-wording.ts';

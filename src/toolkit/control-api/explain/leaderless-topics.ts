@@ -1,7 +1,7 @@
 /** Finds the partitions without a leader that no group reads. Their producers send no request that a broker could refuse. */
 import { isInternalTopic } from '../../../base/topic-name.ts';
 import type { PartitionImage } from '../../../metadata/metadata-image.ts';
-import { partitionName } from '../../client/admin/phrases.ts';
+import { partitionName } from '../../client/phrases.ts';
 import type { Finding } from '../../public/explain.ts';
 import type { GroupCase, Inquiry } from './group-case.ts';
 import { leaderless } from './log-causes.ts';

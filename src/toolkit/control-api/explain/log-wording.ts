@@ -2,8 +2,8 @@
 
 import { counted, quoted } from '../../../base/phrases.ts';
 import { flagWith } from '../../../base/suggestion.ts';
-import { listed, partitionName } from '../../client/admin/phrases.ts';
 import { type Remedy, remedyWith } from '../../client/findings/finding-text.ts';
+import { listed, partitionName } from '../../client/phrases.ts';
 import type { Finding } from '../../public/explain.ts';
 import { hasToolGroupId, isFinishedTool } from './finished-clients.ts';
 import type { GroupCase, MissingOffset, MissingPartitions, PartitionCase, WithheldRecords } from './group-case.ts';

@@ -1,7 +1,7 @@
 /** Words the facts of member-causes.ts. */
 import type { MemberNote } from '../../../apis/evidence/group-notes.ts';
 import { counted, quoted } from '../../../base/phrases.ts';
-import { listed } from '../../client/admin/phrases.ts';
+import { listed } from '../../client/phrases.ts';
 import type { Finding } from '../../public/explain.ts';
 import { type GroupCase, noteOf } from './group-case.ts';
 import type { Idleness, Overruns, Rebalance, RepeatedRebalances, ShareFailure, Unassigned } from './member-causes.ts';

@@ -1,8 +1,8 @@
 /** Finds the partitions and offsets that a group's consumers have asked for, and that do not exist. */
 import type { Read } from '../../../apis/evidence/fetch-notes.ts';
 import type { TopicPartition } from '../../../base/topic-partition.ts';
-import { locate, logRanges } from '../../client/admin/log-offsets.ts';
-import { partitionName } from '../../client/admin/phrases.ts';
+import { locate, logRanges } from '../../client/log-offsets.ts';
+import { partitionName } from '../../client/phrases.ts';
 import { identity } from './attribution.ts';
 import { type Evidence, highest, openUntilMs } from './evidence.ts';
 import { CLOSE_MS } from './finished-clients.ts';

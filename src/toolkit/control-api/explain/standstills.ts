@@ -7,7 +7,7 @@ import { addBounded } from '../../../apis/evidence/noted-client.ts';
 import type { TopicPartition } from '../../../base/topic-partition.ts';
 import type { Arrival } from '../../../replication/arrivals.ts';
 import type { GroupLag } from '../../client/admin/lag.ts';
-import { partitionName } from '../../client/admin/phrases.ts';
+import { partitionName } from '../../client/phrases.ts';
 import { askAll } from '../broker-insight.ts';
 import type { NodeOperation } from '../link/cluster-links.ts';
 import { seekTime } from './attribution.ts';

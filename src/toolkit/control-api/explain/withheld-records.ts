@@ -1,6 +1,6 @@
 /** Below `min.insync.replicas`, a leader still accepts records with `acks=1`, but its high watermark stops (KIP-966). */
 
-import { partitionName } from '../../client/admin/phrases.ts';
+import { partitionName } from '../../client/phrases.ts';
 import { unlessUnreachable } from '../../client/request-errors.ts';
 import type { NodeOperation } from '../link/cluster-links.ts';
 import type { Session } from '../session.ts';

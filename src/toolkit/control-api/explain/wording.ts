@@ -3,8 +3,8 @@
 import { quoted } from '../../../base/phrases.ts';
 import { flagWith, operand } from '../../../base/suggestion.ts';
 import type { TopicPartition } from '../../../base/topic-partition.ts';
-import { listed, partitionName } from '../../client/admin/phrases.ts';
 import { type Remedy, remedyWith } from '../../client/findings/finding-text.ts';
+import { listed, partitionName } from '../../client/phrases.ts';
 import type { GroupCase } from './group-case.ts';
 
 export { mayLackCodec, settingFor } from '../advice/remedies.ts';

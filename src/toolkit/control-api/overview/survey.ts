@@ -10,7 +10,7 @@ import {
   topicsOf,
 } from '../../client/admin/group-overviews.ts';
 import { batchesByCoordinator, listGroupsWithCoordinators } from '../../client/admin/list-groups.ts';
-import { locate, logRanges } from '../../client/admin/log-offsets.ts';
+import { locate, logRanges } from '../../client/log-offsets.ts';
 import { TestkitError } from '../../public/errors.ts';
 import { lastWrites } from '../browse/last-writes.ts';
 import type { Inquiry } from '../explain/group-case.ts';

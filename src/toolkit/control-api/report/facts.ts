@@ -4,7 +4,7 @@ import { isInternalTopic } from '../../../base/topic-name.ts';
 import { lagOf, progressOf } from '../../client/admin/lag.ts';
 import { listGroupsWithCoordinators } from '../../client/admin/list-groups.ts';
 import { type FoundGroup, findGroup } from '../../client/admin/membership.ts';
-import { listed, partitionName } from '../../client/admin/phrases.ts';
+import { listed, partitionName } from '../../client/phrases.ts';
 import type { GroupPartition } from '../../public/groups.ts';
 import { nullIfRefused } from '../broker-insight.ts';
 import type { Session } from '../session.ts';

@@ -1,7 +1,7 @@
 import { shellFor } from '../../../base/suggestion.ts';
 import { waitFor } from '../../client/admin/conditions.ts';
-import { PollTimeoutError } from '../../client/admin/polling.ts';
 import { type Explainer, explainedTimeout } from '../../client/findings/failure-findings.ts';
+import { PollTimeoutError } from '../../client/polling.ts';
 import type { WaitCondition } from '../../public/groups.ts';
 import { adminOperations } from '../admin/operations.ts';
 import { explain } from '../explain/explain.ts';

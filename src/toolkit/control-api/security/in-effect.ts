@@ -1,7 +1,8 @@
 /** Waits for a committed change to reach the brokers, so that the caller's next step finds it on any of them. */
-import { pollUntil } from '../../client/admin/polling.ts';
+
 import type { ClientSession } from '../../client/client-session.ts';
 import type { ClusterClient } from '../../client/cluster-client.ts';
+import { pollUntil } from '../../client/polling.ts';
 import { TestkitError } from '../../public/errors.ts';
 
 const TIMEOUT_MS = 5000;

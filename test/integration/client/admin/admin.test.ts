@@ -5,7 +5,7 @@ import { loadNodeConfig } from '../../../../src/config/node-config.ts';
 import { Broker } from '../../../../src/index.ts';
 import { Node } from '../../../../src/node/node.ts';
 import { nextRecords } from '../../../../src/toolkit/client/admin/next-record.ts';
-import { pollUntil } from '../../../../src/toolkit/client/admin/polling.ts';
+import { pollUntil } from '../../../../src/toolkit/client/polling.ts';
 import { localBackend } from '../../../../src/toolkit/control-api/backend.ts';
 import { buildBatch } from '../../../../src/wire/records/records.ts';
 import { adminScenarios, ONCE, PATIENT } from './scenarios.ts';

@@ -8,9 +8,9 @@ import type { TransactionTarget } from '../../../public/transactions.ts';
 import { suggestion } from '../../checked-input.ts';
 import type { ClientSession } from '../../client-session.ts';
 import type { ClusterClient } from '../../cluster-client.ts';
+import { chosenPartitions } from '../../log-offsets.ts';
+import { listed, partitionName } from '../../phrases.ts';
 import { assertSuccess, partitionError } from '../../request-errors.ts';
-import { chosenPartitions } from '../log-offsets.ts';
-import { listed, partitionName } from '../phrases.ts';
 import {
   type CoordinatedTransaction,
   coordinatedTransactions,

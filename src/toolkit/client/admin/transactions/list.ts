@@ -2,8 +2,8 @@
 import type { OpenTransaction, TransactionPartition } from '../../../public/transactions.ts';
 import type { ClientSession } from '../../client-session.ts';
 import type { ClusterClient } from '../../cluster-client.ts';
-import { LATEST, type LocatedPartition, offsetsAt, partitionsOf } from '../log-offsets.ts';
-import { partitionName } from '../phrases.ts';
+import { LATEST, type LocatedPartition, offsetsAt, partitionsOf } from '../../log-offsets.ts';
+import { partitionName } from '../../phrases.ts';
 import { coordinatedTransactions, isOpen, OPEN_STATES, STATE_TOPIC } from './coordinators.ts';
 import { coordinatedKeys, diagnose } from './hanging.ts';
 import { transactionKey, transactionsIn } from './partition-transactions.ts';

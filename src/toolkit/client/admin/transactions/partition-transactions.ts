@@ -4,9 +4,9 @@ import type { TopicPartition } from '../../../../base/topic-partition.ts';
 import { errorName } from '../../../../wire/errors.ts';
 import { describeProducersRequest, describeProducersResponse } from '../../../../wire/schema/describe-producers.ts';
 import type { ClusterClient } from '../../cluster-client.ts';
+import type { LocatedPartition } from '../../log-offsets.ts';
+import { partitionName } from '../../phrases.ts';
 import { partitionError } from '../../request-errors.ts';
-import type { LocatedPartition } from '../log-offsets.ts';
-import { partitionName } from '../phrases.ts';
 
 export interface PartitionTransaction extends TopicPartition {
   readonly leader: number;

@@ -1,7 +1,7 @@
 /** Parts of the messages about topics and groups. */
-import { counted, quoted } from '../../../base/phrases.ts';
-import type { TopicPartition } from '../../../base/topic-partition.ts';
-import type { GroupMember } from '../../public/groups.ts';
+import { counted, quoted } from '../../base/phrases.ts';
+import type { TopicPartition } from '../../base/topic-partition.ts';
+import type { GroupMember } from '../public/groups.ts';
 
 const LISTED_MAX = 5;
 

@@ -1,12 +1,12 @@
 /** Looks up the offsets of many partitions, with one ListOffsets request per leader. */
-import { counted, quoted } from '../../../base/phrases.ts';
-import type { TopicPartition } from '../../../base/topic-partition.ts';
-import { type ErrorName, errorName } from '../../../wire/errors.ts';
-import { listOffsetsRequest, listOffsetsResponse } from '../../../wire/schema/list-offsets.ts';
-import { TestkitError } from '../../public/errors.ts';
-import type { ClusterClient, TopicMetadata } from '../cluster-client.ts';
-import { assertSuccess, partitionError } from '../request-errors.ts';
+import { counted, quoted } from '../../base/phrases.ts';
+import type { TopicPartition } from '../../base/topic-partition.ts';
+import { type ErrorName, errorName } from '../../wire/errors.ts';
+import { listOffsetsRequest, listOffsetsResponse } from '../../wire/schema/list-offsets.ts';
+import { TestkitError } from '../public/errors.ts';
+import type { ClusterClient, TopicMetadata } from './cluster-client.ts';
 import { partitionName } from './phrases.ts';
+import { assertSuccess, partitionError } from './request-errors.ts';
 
 /** The special timestamps of ListOffsets. */
 export const EARLIEST = -2;

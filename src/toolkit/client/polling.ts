@@ -1,9 +1,9 @@
 /** Repeats a check until it passes. The Kafka protocol has no way to subscribe to a change of a group or a topic. */
 
-import { pause, unlessAborted } from '../../../base/abortable-waits.ts';
-import { TestkitError } from '../../public/errors.ts';
-import type { ClientSession } from '../client-session.ts';
-import { isRetriable } from '../request-errors.ts';
+import { pause, unlessAborted } from '../../base/abortable-waits.ts';
+import { TestkitError } from '../public/errors.ts';
+import type { ClientSession } from './client-session.ts';
+import { isRetriable } from './request-errors.ts';
 
 const INTERVAL_MIN_MS = 2;
 const INTERVAL_MAX_MS = 50;
