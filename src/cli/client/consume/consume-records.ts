@@ -11,13 +11,13 @@ import { checkPlainSchemas } from '../../../toolkit/client/schemas/field-schemas
 import { formatDuration } from '../../../toolkit/control-api/time/duration.ts';
 import { TestkitError } from '../../../toolkit/public/errors.ts';
 import type { Context } from '../context.ts';
-import { FormatDecoder, type ShownRecord, withFormats } from '../flags/record-formats.ts';
 import { interruptibly } from '../interruption.ts';
 import { ignoreClosedOutput, scanProgress } from '../output/output.ts';
 import { BlockPrinter } from './block-printer.ts';
 import { type OpenSource, openSource, type SourceFlags } from './consume-source.ts';
 import { type Decode, type DecodeFlags, recordDecoding } from './record-decoding.ts';
 import { type OutputFlags, recordFormatter } from './record-output.ts';
+import { FormatDecoder, type ShownRecord, withFormats } from './shown-records.ts';
 
 export interface ConsumeFlags extends SourceFlags, OutputFlags, DecodeFlags {
   filter?: string;

@@ -6,7 +6,8 @@ import type { RegistryTransport } from '../../../toolkit/client/schemas/registry
 import type { RecordData } from '../../../toolkit/public/records.ts';
 import type { PlainSchemas } from '../../../toolkit/public/schemas.ts';
 import type { Context } from '../context.ts';
-import { FormatDecoder, type FormatFlags } from '../flags/record-formats.ts';
+import type { FormatFlags } from '../flags/record-formats.ts';
+import { FormatDecoder } from './shown-records.ts';
 
 export interface DecodeFlags extends FormatFlags, PlainSchemas {
   decode?: boolean;

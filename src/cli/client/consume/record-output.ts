@@ -3,11 +3,12 @@ import { printable } from '../../../base/printable.ts';
 import { runToCompletion } from '../../../base/steps.ts';
 import { withoutWhitespace } from '../../../toolkit/json/json-literals.ts';
 import type { RecordEncoding } from '../../../toolkit/public/records.ts';
-import { type FormatFlags, inFormat, type ShownRecord, shownRecordToJson } from '../flags/record-formats.ts';
+import type { FormatFlags } from '../flags/record-formats.ts';
 import type { Separator } from '../flags/separators.ts';
 import { type Output, terminalText } from '../output/output.ts';
 import type { Part } from './block-printer.ts';
 import { type Field, isToken, type Template, type Token } from './record-template.ts';
+import { inFormat, type ShownRecord, shownRecordToJson } from './shown-records.ts';
 
 export interface OutputFlags extends FormatFlags {
   format?: Template;

@@ -46,10 +46,6 @@ export class RecordSource {
   }
 }
 
-export function hasSchema({ keySchema, valueSchema }: ProduceOptions): boolean {
-  return keySchema !== undefined || valueSchema !== undefined;
-}
-
 /** Validates the `records` of a topic in the `topics` option. Throws a TestkitError. */
 export function seedOf(topic: string, given: unknown, options: ProduceOptions = {}, isFromFile = false): Seed {
   const subject = `topic ${quoted(topic)}`;

@@ -10,7 +10,7 @@ import { REGISTRY_ERRORS } from '../../client/schemas/error-codes.ts';
 import { encodeWithSchemas, PROGRAM_WRITER } from '../../client/schemas/record-encoder.ts';
 import { hasErrorCode, RegistryApi } from '../../client/schemas/registry-api.ts';
 import { subjectVersion, versionNumbers } from '../../client/schemas/registry-entries.ts';
-import { carriedId } from '../../client/schemas/schema-ids.ts';
+import { carriedId, hasSchema } from '../../client/schemas/schema-ids.ts';
 import { lacksReference, registerSchema } from '../../client/schemas/subject-changes.ts';
 import { fieldsWithSubject } from '../../client/schemas/topic-subjects.ts';
 import { TestkitError } from '../../public/errors.ts';
@@ -19,7 +19,7 @@ import { startupEntries } from '../reset/startup-entries.ts';
 import { FolderReport } from './folder-report.ts';
 import { ExportedNames, loadExport, type SchemaExport } from './load-export.ts';
 import { linkSchemas, type StartupSchema } from './schema-links.ts';
-import { hasSchema, recordName, type Seed } from './seed.ts';
+import { recordName, type Seed } from './seed.ts';
 
 export type { StartupSchema };
 
