@@ -7,7 +7,7 @@
   <version>0</version>
   <packaging>pom</packaging>
   <dependencies>
-    <dependency><groupId>org.apache.avro</groupId><artifactId>avro</artifactId><version>1.12.2</version></dependency>
+    <dependency><groupId>org.apache.avro</groupId><artifactId>avro</artifactId><version>1.12.1</version></dependency>
   </dependencies>
   <build>
     <pluginManagement>
