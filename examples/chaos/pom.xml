@@ -11,7 +11,7 @@
   </properties>
 
   <dependencies>
-    <!-- Maven takes the SLF4J API of the first dependency, and Kafka's is too old for this logger. -->
+    <!-- This comes first, so that Maven picks SLF4J 2 and not the version of kafka-clients. -->
     <dependency>
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-simple</artifactId>

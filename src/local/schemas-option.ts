@@ -4,7 +4,7 @@ import { blame } from '../base/blame.ts';
 import { quoted } from '../base/phrases.ts';
 import { rejectSeeds } from '../node/startup-seeds.ts';
 import { checked } from '../toolkit/client/checked-input.ts';
-import { hasSchema } from '../toolkit/client/schemas/schema-ids.ts';
+import { hasSchema } from '../toolkit/client/schemas/schema-options.ts';
 import { schemaTextOf } from '../toolkit/client/schemas/subject-changes.ts';
 import { newSchemaFields, produceOptionFields } from '../toolkit/control-api/schemas/operations.ts';
 import type { StartupSchema } from '../toolkit/control-api/seeds/startup-schemas.ts';

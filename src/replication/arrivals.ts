@@ -16,9 +16,12 @@ export class Arrivals {
 
   appended(firstOffset: Offset, nowMs: number): void {
     const spans = this.#spans;
+    let last = spans.at(-1);
     // The log may have been truncated since.
-    while (spans.length > 0 && spans.at(-1)!.firstOffset >= firstOffset) spans.pop();
-    const last = spans.at(-1);
+    while (last !== undefined && last.firstOffset >= firstOffset) {
+      spans.pop();
+      last = spans.at(-1);
+    }
     if (last !== undefined && nowMs - last.firstMs < SPAN_MS) last.lastMs = nowMs;
     else if (spans.push({ firstOffset, firstMs: nowMs, lastMs: nowMs }) > SPANS_MAX) this.#mergeTwo(nowMs);
   }

@@ -204,7 +204,7 @@ func (b *Broker) Users(ctx context.Context) ([]SCRAMUser, error) {
 	return fetch[[]SCRAMUser](ctx, b, get("users"))
 }
 
-// IsStartupUser reports whether a user has a password from the start options, which no call can change.
+// IsStartupUser reports whether a user cannot be changed, because its password is in the broker's configuration.
 func (b *Broker) IsStartupUser(ctx context.Context, user string) (bool, error) {
 	return fetch[bool](ctx, b, get("users", user, "startup"))
 }

@@ -180,7 +180,8 @@ export const COMMENTS: Record<string, string> = {
   'Broker.CheckACL': 'reports whether a principal may do something, and which ACL decides.',
   'Broker.Users': 'lists the users that have SCRAM credentials, which those of the [User] option do not.',
   'Broker.SetUser': 'adds a SCRAM user, or changes the password of one.',
-  'Broker.IsStartupUser': 'reports whether a user has a password from the start options, which no call can change.',
+  'Broker.IsStartupUser':
+    "reports whether a user cannot be changed, because its password is in the broker's configuration.",
   'Broker.DeleteUser': "deletes a user's SCRAM credentials. Its ACLs and its open connections remain.",
   'Broker.Quotas': 'lists the client quotas.',
   'Broker.FaultChoices': 'returns the API and error names that a rule accepts.',

@@ -82,7 +82,10 @@ export const METHODS: Record<string, Record<string, Method>> = {
     acls: of('listAcls', 'Lists the ACLs that match.'),
     checkAcl: of('checkAcl', 'Reports whether a principal may do something, and which ACL decides.'),
     users: of('listUsers', 'Lists the users that have SCRAM credentials, which those of the start do not.'),
-    isStartupUser: of('isStartupUser', 'Reports whether a user has a password from the start options.'),
+    isStartupUser: of(
+      'isStartupUser',
+      "Reports whether a user cannot be changed, because its password is in the broker's configuration.",
+    ),
     deleteUser: of('deleteUser', "Deletes a user's SCRAM credentials. Its ACLs and its open connections remain."),
     quotas: of('listQuotas', 'Lists the client quotas.'),
   },

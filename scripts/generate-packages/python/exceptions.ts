@@ -156,7 +156,7 @@ export const METHOD_DOCS: Record<string, string> = {
     'Removes exactly the ACLs that the rules stand for, which may come from `acls`. Returns those that existed.',
   check_acl:
     'Reports whether a principal may do something with one resource, and which ACL decides.\nThe result is true if the operation is allowed.',
-  is_startup_user: 'Reports whether a user has a password from the start options, which no call can change.',
+  is_startup_user: "Reports whether a user cannot be changed, because its password is in the broker's configuration.",
   users: 'Lists the users that have SCRAM credentials, which those of the start do not.',
   set_quotas:
     'Changes the quotas of a user, a client ID, both, or an IP address. None removes a quota.\nThe name `<default>` stands for all that have no quota of their own.',

@@ -109,7 +109,8 @@ export class ClientHabits {
     habit.wrote = true;
     habit.firstWriteMs ??= client.receivedAtMs;
     habit.lastWriteMs = client.receivedAtMs;
-    const [byPrincipal, { principal }] = [habit.lastWriteMsByPrincipal, client.connection];
+    const byPrincipal = habit.lastWriteMsByPrincipal;
+    const { principal } = client.connection;
     if (byPrincipal[principal] !== undefined || Object.keys(byPrincipal).length < PRINCIPALS_MAX)
       byPrincipal[principal] = client.receivedAtMs;
     habit.produceVersion = client.apiVersion;

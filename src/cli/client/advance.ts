@@ -1,6 +1,6 @@
 /** `ottla advance` */
 import { type Command, InvalidArgumentError } from 'commander';
-import { formatDuration } from '../../toolkit/control-api/time/duration.ts';
+import { formatDuration } from '../../toolkit/client/duration.ts';
 import { addExamples, type Select } from './client-command.ts';
 import { durationMs } from './flags/flag-values.ts';
 

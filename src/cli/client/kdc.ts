@@ -1,8 +1,8 @@
 /** `ottla kdc` */
 
 import type { Command } from 'commander';
+import { formatDuration } from '../../toolkit/client/duration.ts';
 import { parseClockOffset, parseLifetime, parseTicketLifetime } from '../../toolkit/control-api/kdc/kdc-durations.ts';
-import { formatDuration } from '../../toolkit/control-api/time/duration.ts';
 import type { KdcChange } from '../../toolkit/public/kerberos.ts';
 import { addExamples, defaultSubcommand, type Select } from './client-command.ts';
 import type { Context } from './context.ts';

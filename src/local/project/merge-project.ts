@@ -2,7 +2,7 @@
 import { printable } from '../../base/printable.ts';
 import { REGISTRY_ENABLE, REGISTRY_PORT } from '../../config/registry-settings.ts';
 import { rejectSeeds } from '../../node/startup-seeds.ts';
-import { hasSchema } from '../../toolkit/client/schemas/schema-ids.ts';
+import { hasSchema } from '../../toolkit/client/schemas/schema-options.ts';
 import { mappingIn } from '../../toolkit/client/schemas/topic-mapping.ts';
 import { invalidOption } from '../checked-options.ts';
 import type { FrontEnd } from '../start/front-ends.ts';

@@ -382,7 +382,7 @@ export const DEFINITIONS = {
     command: 'users list',
   }),
   isStartupUser: define('GET /users/{user}/startup')<{ user: string }, boolean>({
-    summary: 'Report whether a user has a password from the start options, which no call can change',
+    summary: "Report whether a user cannot be changed, because its password is in the broker's configuration",
     needs: ['ALTER CLUSTER'],
   }),
   /** Adds a SCRAM user, or changes the password of one. */

@@ -4,7 +4,7 @@ import { errorMessage } from '../../../base/error-text.ts';
 import { systemClock } from '../../../base/system.ts';
 import { type Endpoint, parseEndpoint } from '../../../config/listeners.ts';
 import { suggestion } from '../../../toolkit/client/checked-input.ts';
-import { parseDuration } from '../../../toolkit/control-api/time/duration.ts';
+import { parseDuration } from '../../../toolkit/client/duration.ts';
 import { parseDate } from './time-flags.ts';
 
 export const INT32_MAX = 2 ** 31 - 1;

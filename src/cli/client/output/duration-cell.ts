@@ -1,4 +1,4 @@
-import { formatRoughDuration } from '../../../toolkit/control-api/time/duration.ts';
+import { formatRoughDuration } from '../../../toolkit/client/duration.ts';
 import type { Output } from './output.ts';
 import type { Cell } from './table.ts';
 

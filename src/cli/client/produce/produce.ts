@@ -2,7 +2,7 @@
 
 import { type Command, Option } from 'commander';
 import { BINARY_FORMATS } from '../../../base/binary-formats.ts';
-import { hasSchema } from '../../../toolkit/client/schemas/schema-ids.ts';
+import { hasSchema } from '../../../toolkit/client/schemas/schema-options.ts';
 import { compressionTypes } from '../../../wire/records/record-batch.ts';
 import { addExamples, addRegistryFlag, type Select } from '../client-command.ts';
 import { collectPair, INT32_MAX, oneOf, subjectOrId, timeMs, wholeNumber } from '../flags/flag-values.ts';

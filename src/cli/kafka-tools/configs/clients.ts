@@ -4,6 +4,7 @@ import { inHashOrder } from '../../../base/java-hash.ts';
 import { doubleText } from '../../../config/config-value.ts';
 import { scramMechanisms } from '../../../metadata/scram-credential.ts';
 import type { ClientSession } from '../../../toolkit/client/client-session.ts';
+import { nullIfDenied } from '../../../toolkit/client/configs/config-target.ts';
 import { DEFAULT_ENTITY, listQuotas, setQuotas } from '../../../toolkit/control-api/security/quotas.ts';
 import {
   deleteCredentials,
@@ -106,8 +107,8 @@ async function alterCredentials(connection: Connection, user: string, changes: C
   });
 
   const run = await inBrokerIfServed({ ...connection, http: httpBackend(connection) });
-  // If the call fails, the Kafka requests below report the cause as Kafka's tool does.
-  if (await run('isStartupUser', { user }).catch(() => false)) {
+  // The Kafka requests below report a missing permission as Kafka's tool does.
+  if (await run('isStartupUser', { user }).catch(nullIfDenied)) {
     // As in `ottla users delete`, a stored password is still revoked.
     let outcome = '';
     for (const { mechanism, credential } of parsed) {

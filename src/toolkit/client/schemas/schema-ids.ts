@@ -5,7 +5,6 @@
  *     header:  __key_schema_id or __value_schema_id = 1 | GUID, 16 bytes | Protobuf's message path
  */
 import type { RecordData } from '../../public/records.ts';
-import type { ProduceOptions } from '../../public/schemas.ts';
 
 export type RecordField = 'key' | 'value';
 type NewBytes = Pick<RecordData, RecordField> & { readonly headers: RecordData['rawHeaders'] };
@@ -72,8 +71,4 @@ function idOf(bytes: Buffer): number | null {
   if (bytes.length < ID_PREFIX_BYTES || bytes[0] !== ID_MAGIC) return null;
   const id = bytes.readInt32BE(1);
   return id > 0 ? id : null;
-}
-
-export function hasSchema({ keySchema, valueSchema }: ProduceOptions): boolean {
-  return keySchema !== undefined || valueSchema !== undefined;
 }

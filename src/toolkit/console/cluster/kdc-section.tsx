@@ -1,7 +1,7 @@
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
+import { formatDuration } from '../../client/duration.ts';
 import { parseClockOffset, parseLifetime, parseTicketLifetime } from '../../control-api/kdc/kdc-durations.ts';
-import { formatDuration } from '../../control-api/time/duration.ts';
 import type { KdcStatus } from '../../public/kerberos.ts';
 import { call } from '../shell/api.ts';
 import { refresh, usePoll } from '../shell/polling.ts';

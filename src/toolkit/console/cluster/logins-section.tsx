@@ -1,8 +1,8 @@
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
+import { formatDuration } from '../../client/duration.ts';
 import { parseLifetime } from '../../control-api/kdc/kdc-durations.ts';
 import { earlierSessionsNote, loginFacts } from '../../control-api/logins/status-text.ts';
-import { formatDuration } from '../../control-api/time/duration.ts';
 import type { LoginChange, LoginStatus } from '../../public/logins.ts';
 import { call } from '../shell/api.ts';
 import { refresh, usePoll } from '../shell/polling.ts';

@@ -1,5 +1,5 @@
 /** Formats numbers and times. An unknown value is shown as a dash. */
-import { formatRoughDuration } from '../../control-api/time/duration.ts';
+import { formatRoughDuration } from '../../client/duration.ts';
 
 const UNKNOWN = '–';
 const integers = new Intl.NumberFormat('en');

@@ -1,6 +1,7 @@
 /** The limits of the KDC's durations, and their parsers for the CLI and the console. */
+
+import { formatDuration, parseDuration } from '../../client/duration.ts';
 import { invalid } from '../../public/errors.ts';
-import { formatDuration, parseDuration } from '../time/duration.ts';
 
 export const KDC_DURATION_MAX_MS = 365 * 86_400_000;
 /** The times in a ticket are whole seconds. */

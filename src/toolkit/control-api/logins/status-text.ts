@@ -1,7 +1,7 @@
 /** Describes a LoginStatus in the CLI and the console. */
 import { TOKEN_LIFETIME_DEFAULT_MS } from '../../../security/sasl/login-terms.ts';
+import { formatDuration } from '../../client/duration.ts';
 import type { LoginStatus } from '../../public/logins.ts';
-import { formatDuration } from '../time/duration.ts';
 
 /** Returns pairs of a label and a value. */
 export function loginFacts(status: LoginStatus): string[][] {

@@ -1,4 +1,5 @@
 import * as v from 'valibot';
+import { parseDuration } from '../../client/duration.ts';
 import type { NodeOperations } from '../link/cluster-links.ts';
 import type { Implementations } from '../operation.ts';
 import { advance, leadAdvance } from './advance.ts';
@@ -11,7 +12,6 @@ import {
   markLogs,
   updateAges,
 } from './advance-steps.ts';
-import { parseDuration } from './duration.ts';
 import { expireInGroup, expireMember } from './expire-member.ts';
 
 const NAME_LENGTH_MAX = 8000;

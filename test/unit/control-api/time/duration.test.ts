@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { formatDuration, parseDuration } from '../../../../src/toolkit/control-api/time/duration.ts';
+import { formatDuration, parseDuration } from '../../../../src/toolkit/client/duration.ts';
 
 describe('parseDuration', () => {
   it.each([

@@ -631,7 +631,7 @@ class PlainApi(BaseApi):
         return self._port.call("listUsers", list[models.ScramUser])
 
     def is_startup_user(self, user: str) -> bool:
-        """Reports whether a user has a password from the start options, which no call can change.
+        """Reports whether a user cannot be changed, because its password is in the broker's configuration.
 
         Args:
             user: The name that the user logs in with.

@@ -85,7 +85,7 @@ public sealed interface SecurityApi permits ControlApi {
     return bindList(http(this).get("/users"), ScramUser.class);
   }
 
-  /** Reports whether a user has a password from the start options. */
+  /** Reports whether a user cannot be changed, because its password is in the broker's configuration. */
   default Boolean isStartupUser(String user) {
     return bind(http(this).get("/users/" + segment(user) + "/startup"), Boolean.class);
   }

@@ -1,7 +1,7 @@
 /** Parses durations such as `8d`, `1h30m` and `500ms`. */
-import { nearestName } from '../../../base/closest-name.ts';
-import { quoted } from '../../../base/phrases.ts';
-import { TestkitError } from '../../public/errors.ts';
+import { nearestName } from '../../base/closest-name.ts';
+import { quoted } from '../../base/phrases.ts';
+import { TestkitError } from '../public/errors.ts';
 
 const DAY_MS = 86_400_000;
 /** Ten years, which is beyond any retention that a test sets, and keeps sums of durations far below 2^53. */
