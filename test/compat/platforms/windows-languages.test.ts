@@ -1,5 +1,5 @@
 // Starts a broker from Python, Java and Go under Wine. Python and the JDK are conda-forge's builds, and Go cross-compiles.
-import { cpSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, globSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
 import { buildArchives } from '../../../scripts/packaging/archives.ts';
@@ -101,6 +101,9 @@ describe.skipIf(toolchain.kind === 'missing')(
       await run(
         `venv\\Scripts\\pip install --ignore-requires-python --no-compile ${readdirSync(wheels).find((name) => name.endsWith('.whl'))} pytest confluent-kafka`,
       );
+      // Python 3.14 has no lazy imports, which change only when a module loads.
+      for (const path of globSync(join(cwd, 'venv/Lib/site-packages/ottla/**/*.py')))
+        writeFileSync(path, readFileSync(path, 'utf8').replace(/^lazy /gm, ''));
       expect(await run('venv\\Scripts\\pytest')).toContain('= 1 passed');
       expect(await run('venv\\Scripts\\ottla run --topic orders -- venv\\Scripts\\ottla topics')).toContain(
         'orders\t1\t1',
