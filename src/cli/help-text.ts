@@ -71,11 +71,8 @@ const FLAG_GROUPS: Groups = {
   'Options to start from another program:': 'detach managed options',
 };
 
-/**
- * Adds examples to each command, and groups the flags of a start by task. `ottla --help` lists those flags too, because
- * `start` is the default command.
- */
-export function configureHelp(program: Command, start: Command): void {
+/** Adds examples to each command, and groups the flags of a start by task. */
+export function configureHelp(program: Command): void {
   for (const command of program.commands) {
     const examples = EXAMPLES[command.name()];
     if (examples !== undefined) command.addHelpText('after', `\n${examplesText(examples)}`);
@@ -84,7 +81,6 @@ export function configureHelp(program: Command, start: Command): void {
 
   program.configureHelp({
     formatHelp: (_, help) => {
-      const startHelp = start.helpInformation();
       const defined = help.visibleCommands(program).filter((command) => command.name() !== 'help');
       const summaries = new Map([
         ...defined.map((command) => [command.name(), command.description()] as const),
@@ -106,16 +102,13 @@ export function configureHelp(program: Command, start: Command): void {
         '',
         "'ottla <command> --help' lists a command's options and more examples.",
         "If you are new to Kafka, read docs/start/tutorial.md in Ottla's repository.",
-        'The rest of this help lists all commands, and then the options of start.',
         '',
         ...sections.flatMap(([heading, lines]) => [heading, ...lines, '']),
         'Other commands:',
         ...others,
         '',
         "Kafka's common scripts run without Java, as in: ottla kafka-topics --help",
-        '',
-        startHelp.slice(startHelp.indexOf('Options:')).replace('Options:', 'Options of start:'),
-        'The top of this help has the first steps: ottla --help | more',
+        "'ottla start --help' lists the options of a broker.",
         "'ottla --version' prints the version.",
         '',
       ].join('\n');

@@ -28,7 +28,7 @@ test.each(['--help', 'help', 'start --help', 'stop --help', '--port 1 --help'])(
     expect(command).toEqual({ kind: 'exit', code: 0 });
     expect(output.match(/Usage:/g)).toHaveLength(1);
     expect(output).toContain('Examples:');
-    expect(output).toContain('--data-dir');
+    expect(output.includes('--data-dir')).toBe(line.includes(' '));
   },
 );
 
@@ -53,7 +53,7 @@ test('the help begins with examples, and lists each command once, under its task
   expect(output).toMatch(/^Commands to work with data:\n( .*\n)* {2}produce /m);
 });
 
-test.each(['--help', 'start --help', 'run --help', 'check --help'])('%s groups the flags by task', (line) => {
+test.each(['--ephemeral -h', 'start --help', 'run --help', 'check --help'])('%s groups the flags by task', (line) => {
   const { output } = parse(line);
   expect(output).toMatch(/^Options to secure the broker:\n( .*\n)* {2}--acl /m);
   expect(output).not.toMatch(/^Options.*:\n\n/m);

@@ -9,6 +9,12 @@ test('the first screen of the help has the first steps, and says where to find m
   expect(lines.filter((line) => line.length > 80)).toEqual([]);
 });
 
+test('the general help leaves the options of a broker to that of start', () => {
+  const { output } = parse('--help');
+  expect(output).not.toMatch(/^ {2}-/m);
+  expect(output).toContain('ottla start --help');
+});
+
 test('every flag of start is listed under a task (FLAG_GROUPS in src/cli/help-text.ts)', () => {
   const ungrouped = /^Options:\n(.+\n)+/m.exec(parse('start --help').output)![0];
   expect(ungrouped.match(/--[\w-]+/g)).toEqual(['--help']);
