@@ -40,14 +40,13 @@ const INTRODUCTION = `<!-- ${MARK} -->
 
 This page lists each operation of the control API with its route, its command, and its methods in
 [JavaScript](../testing/testing-with-ottla.md), [Python](../start/python.md), [Java](../start/java.md) and [Go](../start/go.md). A method belongs to the broker, unless it starts with
-\`fault.\` or \`chaos.\`, which are the handles that \`fault()\` and \`chaos()\` return. A dash means that there is no dedicated method or command.
+\`fault.\` or \`chaos.\`, which are the handles that \`fault()\` and \`chaos()\` return. A language that is not named has no dedicated method.
 In JavaScript, \`kill\`, \`restart\`, \`pause\`, \`isolate\` and \`heal\` belong to \`Cluster\` and \`connect()\`, but not to \`Broker\`.
 Inputs have the names and units of the [HTTP API](http-api.md). [Permissions](permissions.md#control-api) lists the ACLs that each route needs.`;
 
 const normalized = (name: string): string => name.replaceAll('_', '').toLowerCase();
-const row = (cells: readonly string[]): string => `| ${cells.join(' | ')} |`;
 const code = (names: readonly (string | undefined)[]): string =>
-  names.flatMap((name) => (name ? `\`${name}\`` : [])).join(', ') || '–';
+  names.flatMap((name) => (name ? `\`${name}\`` : [])).join(' and ');
 
 /** `generated` holds the packages' new files, which are not on disk yet. */
 export function referenceFiles(api: Api, generated: Files): Files {
@@ -65,19 +64,17 @@ function section(operation: Operation, declared: readonly ReadonlyMap<string, st
   const methods = declared.map((known, index) =>
     code([...names.map((each) => known.get(each)), HANDLES[name]?.[index]]),
   );
-  const head = [...Object.keys(LANGUAGES), 'Command'];
+  const callers = Object.keys(LANGUAGES).flatMap((language, index) =>
+    methods[index] ? `${language} ${methods[index]}` : [],
+  );
+  if (command) callers.push(`command ${code([command])}`);
   const inputs = operation.inputs.flatMap(({ name, required, description }) => {
     const text = description.replace(/`[^`]*`|([<*])/g, (found, markup) => (markup ? `\\${markup}` : found));
     return wrap(`\`${name}\`${required ? ' (required)' : ''}${text && `: ${text}`}`, '  ', 160)
       .join('\n')
       .replace(' ', '-');
   });
-  return [
-    `## ${name}`,
-    `${summary}: \`${method} /api/v1${path}\`.`,
-    [head, head.map(() => '---'), [...methods, code([command])]].map(row).join('\n'),
-    inputs.join('\n'),
-  ]
+  return [`## ${name}`, `${summary}: \`${method} /api/v1${path}\`.`, `${callers.join(', ')}.`, inputs.join('\n')]
     .join('\n\n')
     .trimEnd();
 }

@@ -29,7 +29,7 @@ test('a new operation, type and field reach Python and the reference page', () =
     'roll_topic = awaitable(PlainApi.roll_topic)',
     'class Roll:\n    base_offset: int | None = dataclasses.field(default=None, kw_only=True)\n    """It may be None."""',
     'label: str | None = dataclasses.field(default=None, kw_only=True)',
-    '| `roll_topic` |',
+    'Python `roll_topic`',
   ];
   expect(expected.filter((part) => !text.includes(part))).toEqual([]);
 });
