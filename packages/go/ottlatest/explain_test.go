@@ -28,6 +28,11 @@ func TestAFailedTestLogsItsReportIfThatIsAvailable(t *testing.T) {
 			kafka.Fault(FaultRule{API: "Produce", Topic: "misspelled", Error: "NOT_ENOUGH_REPLICAS"})
 			t.Fail()
 		})
+		t.Run("with a timed-out wait", func(t *testing.T) {
+			kafka := broker.Use(t)
+			kafka.Produce("orders", NewRecord{Value: 1}, NewRecord{Value: 2})
+			kafka.RecordsWith("orders", RecordsOptions{AtLeast: 3, Timeout: time.Millisecond})
+		})
 		t.Run("after the reset", func(t *testing.T) {
 			broker.Use(t)
 			t.Fail()
@@ -45,6 +50,7 @@ func TestAFailedTestLogsItsReportIfThatIsAvailable(t *testing.T) {
 	contains(t, string(output), `Problem: Group "crm"`, "Written since this test began: orders +1, prices +0",
 		`"misspelled"`, "was never hit", "Ottla's report is not available.", "The test has ended.")
 	equal(t, strings.Count(string(output), `Problem: Group "crm"`), 1)
+	equal(t, strings.Count(string(output), "Written since this test began: orders +2"), 1)
 }
 
 func TestAFailedTestWithoutAResetLogsOnlyItsOwnEvents(t *testing.T) {

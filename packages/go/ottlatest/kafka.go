@@ -10,6 +10,8 @@ import (
 type Kafka struct {
 	t      testing.TB
 	broker *Broker
+	// failure is the text of the error that ended the test.
+	failure string
 }
 
 // Broker returns the same broker with methods that take a context and return errors. It also has the less common calls and
@@ -34,6 +36,7 @@ func (k *Kafka) HTTPURL() string { return k.broker.HTTPURL() }
 func (k *Kafka) check(err error) {
 	k.t.Helper()
 	if err != nil {
+		k.failure = err.Error()
 		k.t.Fatal(err)
 	}
 }

@@ -3,6 +3,8 @@ package ottlatest
 import (
 	"context"
 	"fmt"
+	"slices"
+	"strings"
 	"testing"
 	"time"
 )
@@ -20,15 +22,15 @@ func Start(t testing.TB, options ...Option) *Kafka {
 	if err != nil {
 		t.Fatal(err)
 	}
-	start := broker.markStart()
+	kafka, start := &Kafka{t: t, broker: broker}, broker.markStart()
 	t.Cleanup(func() {
 		t.Helper()
-		broker.reportFailure(t, start)
+		kafka.reportFailure(start)
 		if err := broker.Stop(); err != nil {
 			t.Error(err)
 		}
 	})
-	return &Kafka{t, broker}
+	return kafka
 }
 
 // Use lends a shared broker to a test. It restores the brokers that an earlier test killed, paused or isolated, and resets
@@ -77,23 +79,27 @@ func (b *Broker) markStart() string {
 
 func (b *Broker) bind(t testing.TB, after string) *Kafka {
 	t.Helper()
+	kafka := &Kafka{t: t, broker: b}
 	t.Cleanup(func() {
 		t.Helper()
-		b.reportFailure(t, after)
+		kafka.reportFailure(after)
 	})
-	return &Kafka{t, b}
+	return kafka
 }
 
-func (b *Broker) reportFailure(t testing.TB, after string) {
-	t.Helper()
-	if !t.Failed() {
+func (k *Kafka) reportFailure(after string) {
+	k.t.Helper()
+	if !k.t.Failed() {
 		return
 	}
 	ctx, cancel := context.WithTimeout(context.Background(), reportTimeout)
 	defer cancel()
-	if report, err := b.Report(ctx, ReportOptions{After: after}); err != nil {
-		t.Logf("Ottla's report is not available. %v", err)
-	} else {
-		t.Logf("Ottla's report:\n%s", report.Text)
+	report, err := k.broker.Report(ctx, ReportOptions{After: after})
+	if err != nil {
+		k.t.Logf("Ottla's report is not available. %v", err)
+		return
 	}
+	// The error of a timed-out wait has some of the lines already.
+	lines := slices.DeleteFunc(strings.Split(report.Text, "\n"), func(line string) bool { return strings.Contains(k.failure, line) })
+	k.t.Logf("Ottla's report:\n%s", strings.Join(lines, "\n"))
 }

@@ -134,3 +134,14 @@ def test_a_report_omits_the_events_of_a_test_that_requested_the_broker_at_run_ti
     result.assert_outcomes(passed=1, failed=1)
     result.stdout.fnmatch_lines(["*- Ottla's report -*", "*topic own*"])
     result.stdout.no_fnmatch_line("*topic earlier*")
+
+
+def test_the_report_does_not_repeat_a_timed_out_wait(pytester):
+    pytester.makepyfile("""
+        def test_waits(ottla):
+            ottla.produce("orders", [{"value": "only"}])
+            ottla.records("orders", at_least=2, timeout=0.001)
+    """)
+    result = pytester.runpytest_subprocess("-p", "no:asyncio", "-rN")
+    result.stdout.fnmatch_lines(["E*Written since this test began: orders +1", "*- Ottla's report -*", "Events:"])
+    assert result.stdout.str().count("Written since") == 1

@@ -20,6 +20,8 @@ export interface SinceMark extends Mark {
   /** The number of records in each topic that a client wrote to or did not find. */
   readonly topics: readonly (readonly [name: string, count: number])[];
   readonly hasAllTopics: boolean;
+  /** Whether the mark before it is that of a test, which may still be running. */
+  readonly followsTest: boolean;
   /** The committed offsets at the mark, or null if they are unknown. */
   readonly offsets: readonly (readonly [key: string, offset: number])[] | null;
 }
@@ -94,6 +96,7 @@ export class Marks {
       }
     }
     const { mark, topics, hasAllTopics, hasOffsets } = total;
-    return { ...mark, topics: [...topics], hasAllTopics, offsets: hasOffsets ? [...offsets] : null };
+    const followsTest = this.#periods[index - 1]?.mark.kind === 'test';
+    return { ...mark, topics: [...topics], hasAllTopics, followsTest, offsets: hasOffsets ? [...offsets] : null };
   }
 }

@@ -6,6 +6,7 @@ import { errorMessage, errorStack } from '../../base/error-text.ts';
 import { OttlaError } from '../../base/ottla-error.ts';
 import { printable } from '../../base/printable.ts';
 import { refusalText } from '../../local/start/refusals.ts';
+import type { ReportLines } from '../../toolkit/client/findings/failure-findings.ts';
 import { parseCursor } from '../../toolkit/control-api/events/cursor.ts';
 import { eventList } from '../../toolkit/control-api/events/event-list.ts';
 import { isProblem } from '../../toolkit/control-api/events/severity.ts';
@@ -26,6 +27,8 @@ import { exitAfterSignal } from './signal-exit.ts';
 import { printShortcutMode, startTemporaryBroker, type TemporaryBroker } from './temporary-broker.ts';
 
 const NO_CONSOLE = 'this broker has no console. Add --http, and do not set ottla.http.enable to false.';
+const SHORTCUTS_ADVICE =
+  'if this command passes on Kafka, try it with OTTLA_SHORTCUTS=minimal, because groups form sooner here by default.';
 const UNUSED_ADVICE = `\
 If a tool drops KAFKA_* and OTTLA_* variables, pass them on: passThroughEnv in Turborepo, pass_env in tox.
   - If a tool replaces them from a .env file, as env-cmd does, put "ottla run" after that tool.
@@ -70,14 +73,13 @@ export async function runWithBroker(command: RunCommand): Promise<never> {
   isRunning = false;
 
   const usage = usageOf();
-  if (code !== 0) {
-    // A person who stops the command knows why its consumers have gone.
-    const reporting = received === undefined && usage === 'client' ? fullReport(managed, start) : problemLines(backend);
-    const lines = await reporting.catch((error) => [`The report is not available: ${errorMessage(error)}`]);
-    if (lines.length > 0) report(['the command failed, and the broker saw this:', ...lines].join('\n  '));
-  }
+  // A person who stops the command knows why its consumers have gone.
+  const isReported = code !== 0 && received === undefined && usage === 'client';
+  const hasProblem =
+    code !== 0 && (await reportFailure(isReported ? fullReport(managed, start) : problemEvents(backend)));
   if (usage === 'client') await broker.warnOfSparedClients();
   else report(unusedWarning(broker, usage));
+  if (isReported && !hasProblem && managed.links().home.config.shortcutMode === 'true') report(SHORTCUTS_ADVICE);
 
   if (received !== undefined && code === convertProcessSignalToExitCode(received)) exitAfterSignal(received);
   process.exit(code);
@@ -99,12 +101,22 @@ function unusedWarning({ ignoredPort, ignoredListeners, httpUrl }: TemporaryBrok
   return [heading, ...causes, UNUSED_ADVICE + fixedAddress].join('\n  - ');
 }
 
-async function problemLines(backend: Backend): Promise<string[]> {
-  const problems = (await backend('events', {})).events.filter(isProblem);
-  return eventList(problems, { namesBrokers: false }).map(printable);
+/** Returns whether the report has a problem. */
+async function reportFailure(reporting: Promise<ReportLines>): Promise<boolean> {
+  const { lines, hasProblem } = await reporting.catch((error) => ({
+    lines: [`The report is not available: ${errorMessage(error)}`],
+    hasProblem: false,
+  }));
+  if (lines.length > 0) report(['the command failed, and the broker saw this:', ...lines].join('\n  '));
+  return hasProblem;
 }
 
-function fullReport({ links }: Managed, { cursor }: ReportMark): Promise<string[]> {
+async function problemEvents(backend: Backend): Promise<ReportLines> {
+  const problems = (await backend('events', {})).events.filter(isProblem);
+  return { lines: eventList(problems, { namesBrokers: false }).map(printable), hasProblem: problems.length > 0 };
+}
+
+function fullReport({ links }: Managed, { cursor }: ReportMark): Promise<ReportLines> {
   return inSession({ cluster: links(), caller: 'owner' }, (session) =>
     reportLines(session, parseCursor(cursor), 'the command began'),
   );

@@ -1,6 +1,6 @@
 /** Finds out why a service has stopped working after a fault. */
 
-import { findingLines } from '../client/findings/failure-findings.ts';
+import { reportedFindings } from '../client/findings/failure-findings.ts';
 import { partitionName } from '../client/phrases.ts';
 import { remedyFor } from '../control-api/advice/remedies.ts';
 import { TestkitError } from '../public/errors.ts';
@@ -48,18 +48,17 @@ export async function explainStuckService(
 }
 
 /** Returns what `explain` finds, without the check's own faults and kills, and without the progress that it expects. */
-export function findingLinesOf(
+export async function findingLinesOf(
   { cluster, service }: Trial,
   omitted: readonly string[] = [],
   listed: readonly KafkaEvent[] = [],
 ): Promise<string[]> {
   const ownDoing = service.endCount > 0 ? ['no-members'] : [];
-  return findingLines({ timer: cluster.session.timer, explain: (_, signal) => cluster.explain(listed, signal) }, [
-    'fault-hit',
-    'caught-up',
-    ...ownDoing,
-    ...omitted,
-  ]);
+  const { lines } = await reportedFindings(
+    { timer: cluster.session.timer, explain: (_, signal) => cluster.explain(listed, signal) },
+    ['fault-hit', 'caught-up', ...ownDoing, ...omitted],
+  );
+  return lines;
 }
 
 /**

@@ -110,7 +110,7 @@ test('a group that was inactive since the mark is left out, with its notes', asy
   const stop = await startService(kafka, 'earlier');
   await order(kafka, 1, 'earlier');
   await stop();
-  expect((await kafka.report()).text).toContain('Group "earlier": no members; orders-0 committed 1, lag 0');
+  expect((await kafka.report()).text).toContain('Group "earlier": no members; no lag in orders');
   await expect.poll(() => kafka.clients()).toEqual([]);
   const { cursor } = await kafka.mark();
   expect((await kafka.report({ after: cursor })).text).not.toContain('earlier');
@@ -126,7 +126,7 @@ test('a group that owes its offsets to an earlier run is still advised to use an
   await startService(kafka);
   await kafka.waitFor({ group: 'billing', members: 1, timeoutMs: 60_000 });
   const { text } = await kafka.report({ after: cursor });
-  expect(text).toContain('Group "billing": 1 member; orders-0 committed 1, lag 0\nNote: ');
+  expect(text).toContain('Group "billing": 1 member; no lag in orders\nNote: ');
   expect(text).toContain('use a new group ID');
 });
 

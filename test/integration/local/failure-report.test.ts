@@ -3,14 +3,16 @@ import { expect, onTestFinished, test, vi } from 'vitest';
 import { systemTimer } from '../../../src/base/system.ts';
 import { connect } from '../../../src/index.ts';
 import { BrokerPool } from '../../../src/local/fixtures/broker-pool.ts';
-import { failureReport } from '../../../src/local/fixtures/failure-report.ts';
+import { failureReport, markStart } from '../../../src/local/fixtures/failure-report.ts';
 import { planOf, prepare, startKafka } from '../../../src/local/fixtures/lifecycle.ts';
-import { findingLines } from '../../../src/toolkit/client/findings/failure-findings.ts';
+import { reportedFindings } from '../../../src/toolkit/client/findings/failure-findings.ts';
 import { readCondition } from '../../../src/toolkit/control-api/explain/evidence.ts';
 import { startTestkit } from '../../support/clusters/front-ends.ts';
 import { clientOf } from '../control-api/reset/clients.ts';
 
 const plan = planOf({ topics: [{ name: 'orders', records: [{ value: 'early' }] }] });
+
+const findingLines = async (...args) => (await reportedFindings(...args)).lines;
 
 async function start() {
   const kafka = await startKafka(plan.start);
@@ -143,4 +145,24 @@ test('a report never rejects, even if its broker has stopped', async () => {
   const kafka = await start();
   await kafka.stop();
   expect(await failureReport(kafka)).toMatch(/^Ottla's report is not available\. .*stopped/);
+});
+
+test.each([
+  ['a reset', {}, 1, ''],
+  ['the only mark', { reset: false }, 1, ''],
+  ['one of several marks', { reset: false }, 2, ' (if no other test has begun since)'],
+])('a timed-out wait and the report have each fact once, after %s', async (_, options, testCount, caveat) => {
+  const kafka = await start();
+  const ownPlan = planOf(options);
+  await prepare(kafka, ownPlan);
+  let mark = {};
+  for (let count = 0; count < testCount; count++) mark = await markStart(kafka, ownPlan);
+  await kafka.produce('orders', [{ value: 'late' }]);
+  await kafka.seek('crm', { topic: 'orders', to: 'earliest' });
+
+  const { message } = await kafka.waitFor({ group: 'crm', lag: 0, timeoutMs: 1 }).catch((error) => error);
+  const printed = `${message}\n${await failureReport(kafka, mark, message)}`;
+  expect(printed.match(/^Written since.*/gm)).toEqual([`Written since this test began: orders +1${caveat}`]);
+  expect(printed.match(/^Problem: Group "crm"/gm)).toHaveLength(1);
+  expect(printed).toContain('\nEvents:');
 });

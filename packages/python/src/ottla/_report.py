@@ -25,10 +25,11 @@ def mark_test_start(broker: Broker) -> str:
     return cursor
 
 
-def report_section(broker: Broker, after: str | None) -> tuple[str, str]:
+def report_section(broker: Broker, after: str | None, failure: str) -> tuple[str, str]:
     """An error in a report's hook would end the whole session, and the test's mocks may still be in force."""
     try:
-        text = broker.report(after=after).text
+        # The error of a timed-out wait has some of the lines already.
+        text = "\n".join(line for line in broker.report(after=after).text.split("\n") if line not in failure)
     except KeyboardInterrupt:
         raise
     except BaseException as error:  # The error of pytest.fail is not an Exception.

@@ -116,7 +116,7 @@ def pytest_runtest_makereport(item: pytest.Item) -> Generator[None, Any]:
     if isinstance(broker, Broker) and (broker.running or report.when != "teardown"):
         was_reset = _BROKER in item.stash
         after = item.stash.get(_START, None) if was_reset else item.config.stash[_CURSORS].get(broker)
-        report.sections.append(report_section(broker, after))
+        report.sections.append(report_section(broker, after, report.longreprtext))
 
 
 def _options_of(item: pytest.Item, session: dict[str, Any]) -> tuple[dict[str, Any], list[NewTopic]]:

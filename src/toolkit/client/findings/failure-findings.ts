@@ -8,7 +8,7 @@ import type { ExplainOptions, Explanation, Finding } from '../../public/explain.
 import type { WaitCondition } from '../../public/groups.ts';
 import type { PollTimeoutError } from '../polling.ts';
 import { linesOf, withoutCommand } from './finding-text.ts';
-import { lateReportLine, type Reported, relevantFindings, reportLinesOf } from './report-lines.ts';
+import { lateReportLine, type Reported, relevantFindings, reportLinesOf, showsProblem } from './report-lines.ts';
 
 const LIMIT_MS = 3000;
 export const LATE = Symbol('late');
@@ -21,6 +21,11 @@ export interface Explainer {
   /** Whether the report names the topics that a shortcut has created. */
   readonly namesShortcuts?: boolean;
   explain(options: ExplainOptions, signal: AbortSignal): Promise<Explanation | undefined>;
+}
+
+export interface ReportLines {
+  readonly lines: string[];
+  readonly hasProblem: boolean;
 }
 
 /** A terminal prints its lines separately, whereas it escapes the line breaks of any other message. */
@@ -41,11 +46,12 @@ export class ExplainedTimeoutError extends TestkitError {
  * Returns the report about all groups, without the findings that have an `omitted` cause. It never rejects. The broker is
  * about to end, so the lines have no commands.
  */
-export async function findingLines(explainer: Explainer, omitted: readonly string[]): Promise<string[]> {
+export async function reportedFindings(explainer: Explainer, omitted: readonly string[]): Promise<ReportLines> {
   const explanation = await attempt(explainer, {});
-  if (explanation.isLate) return [lateReportLine(explainer.limitMs ?? LIMIT_MS)];
+  if (explanation.isLate) return { lines: [lateReportLine(explainer.limitMs ?? LIMIT_MS)], hasProblem: false };
   const findings = explanation.findings.filter(({ cause }) => !omitted.includes(cause)).map(withoutCommand);
-  return reportLinesOf({ ...explanation, findings }).map((line) => render(line));
+  const reported = { ...explanation, findings };
+  return { lines: reportLinesOf(reported).map((line) => render(line)), hasProblem: showsProblem(reported) };
 }
 
 /** Returns the error to throw in place of `timeout`. It never rejects. */

@@ -39,6 +39,12 @@ export function reportLinesOf(reported: Reported): Wording[] {
   return [...[...findings.filter(isInjected), ...problems, ...shown].map(lineOf), ...shared, ...omission, ...shortcut];
 }
 
+/** The line that ended groups share is a note, whatever their findings are. */
+export function showsProblem({ findings, endedGroups = [] }: Reported): boolean {
+  const { groups } = sharedFindings({ findings, endedGroups });
+  return findings.some(({ problem, group }) => problem && !groups.has(group));
+}
+
 /** Replaces a report that is not ready in time, because silence would suggest that the broker knows no cause. */
 export function lateReportLine(limitMs: number): string {
   return `Ottla's search for a cause did not finish within ${limitMs / 1000} s. The machine may be overloaded, or a broker may not respond.`;

@@ -16,6 +16,12 @@ const GROUPS_MAX = 8;
 
 type PartitionFacts = Pick<GroupPartition, 'topic' | 'partition' | 'committedOffset' | 'lag'>;
 
+interface GroupFacts {
+  readonly group: FoundGroup;
+  /** Only those of the topics that the caller may describe. */
+  readonly partitions: readonly PartitionFacts[];
+}
+
 /** `start` completes "Written since". */
 export function topicsLine({ cluster, permissions }: Session, period: Period, start: string): string {
   const { topicsByName } = cluster.home.image();
@@ -63,14 +69,23 @@ export async function groupLines(caller: Session, { client }: Session, period: P
     .filter(({ id }) => permissions.allowsSilently('DESCRIBE', 'GROUP', id))
     .sort((a, b) => Number(a.state === 'Empty') - Number(b.state === 'Empty') || (a.id < b.id ? -1 : 1));
 
-  const lineOf = async (group: FoundGroup): Promise<string> => {
+  const factsOf = async (group: FoundGroup): Promise<GroupFacts> => {
     const partitions = await partitionsOf(group);
-    const visible = partitions.filter(({ topic }) => permissions.allowsSilently('DESCRIBE', 'TOPIC', topic));
-    const members = group.members.length === 0 ? 'no members' : counted(group.members.length, 'member');
-    return [`Group ${quoted(group.id)}: ${members}`, offsetsText(group, visible, period)].filter(Boolean).join('; ');
+    return {
+      group,
+      partitions: partitions.filter(({ topic }) => permissions.allowsSilently('DESCRIBE', 'TOPIC', topic)),
+    };
   };
   const groups = await Promise.all(active.slice(0, GROUPS_MAX).map(({ id }) => findGroup(client, id)));
-  const lines = await Promise.all(groups.filter((group) => group !== null).map(lineOf));
+  const all = await Promise.all(groups.filter((group) => group !== null).map(factsOf));
+
+  const finished = all.filter(hasFinished);
+  const sharing = finished.length > 1 ? finished : [];
+  const lines = all.filter((each) => !sharing.includes(each)).map((each) => groupLine(each, period));
+  if (sharing.length > 0) {
+    const names = sharing.map(({ group }) => quoted(group.id)).join(', ');
+    lines.push(`Groups ${names}: no members; ${noLagText(sharing.flatMap(({ partitions }) => partitions))}`);
+  }
   const othersCount = active.length - GROUPS_MAX;
   if (othersCount > 0) lines.push(`This leaves out ${counted(othersCount, 'more active group')}.`);
   if (unreachable.length > 0) lines.push(`The groups of broker ${unreachable.sort().join(' and ')} could not be read.`);
@@ -85,8 +100,12 @@ async function partitionsOf(group: FoundGroup): Promise<PartitionFacts[]> {
   return known.map(({ topic, partition, offset }) => ({ topic, partition, committedOffset: offset, lag: null }));
 }
 
-/** The partitions with the largest lag come first, and then those whose offset has changed. */
-function offsetsText({ id, type }: FoundGroup, partitions: readonly PartitionFacts[], { offsets }: Period): string {
+function hasFinished({ group, partitions }: GroupFacts): boolean {
+  return group.members.length === 0 && partitions.length > 0 && partitions.every(({ lag }) => lag === 0);
+}
+
+/** The partitions with the largest lag come first. Those with neither lag nor a new offset are idle, and are not listed. */
+function groupLine({ group: { id, type, members }, partitions }: GroupFacts, { offsets }: Period): string {
   const all = partitions.map((each) => {
     const name = partitionName(each);
     const earlier =
@@ -94,12 +113,24 @@ function offsetsText({ id, type }: FoundGroup, partitions: readonly PartitionFac
     return { ...each, name, earlier, hasChanged: earlier !== each.committedOffset };
   });
   all.sort((a, b) => (b.lag ?? Infinity) - (a.lag ?? Infinity) || Number(b.hasChanged) - Number(a.hasChanged));
+  const { idle = [], busy = [] } = Object.groupBy(all, ({ lag, hasChanged }) =>
+    lag === 0 && !hasChanged ? 'idle' : 'busy',
+  );
 
   const noun = type === 'share' ? 'start offset' : 'committed';
-  return listed(
-    all,
-    ({ name, earlier, hasChanged, committedOffset, lag }) =>
-      `${name} ${noun} ${hasChanged ? `${earlier ?? 'none'} -> ` : ''}${committedOffset ?? 'none'}, lag ${lag ?? 'unknown'}`,
-    '; ',
-  );
+  const parts = [
+    members.length === 0 ? 'no members' : counted(members.length, 'member'),
+    listed(
+      busy,
+      ({ name, earlier, hasChanged, committedOffset, lag }) =>
+        `${name} ${noun} ${hasChanged ? `${earlier ?? 'none'} -> ` : ''}${committedOffset ?? 'none'}, lag ${lag ?? 'unknown'}`,
+      '; ',
+    ),
+    idle.length > 0 && `${busy.length > 0 ? 'otherwise ' : ''}${noLagText(idle)}`,
+  ];
+  return `Group ${quoted(id)}: ${parts.filter(Boolean).join('; ')}`;
+}
+
+function noLagText(partitions: readonly PartitionFacts[]): string {
+  return `no lag in ${listed([...new Set(partitions.map(({ topic }) => topic))], String)}`;
 }

@@ -2,7 +2,7 @@
 import { printable } from '../../../base/printable.ts';
 import { render } from '../../../base/suggestion.ts';
 import { CLUSTER_RESOURCE_NAME } from '../../../security/authorization/acl-types.ts';
-import { findingLines, LATE, within } from '../../client/findings/failure-findings.ts';
+import { LATE, type ReportLines, reportedFindings, within } from '../../client/findings/failure-findings.ts';
 import { lineOf } from '../../client/findings/finding-text.ts';
 import { TestkitError } from '../../public/errors.ts';
 import type { Report, ReportOptions } from '../../public/explain.ts';
@@ -30,30 +30,38 @@ interface Scope {
 export async function report(session: Session, { after = '', since, factsOnly }: ReportOptions): Promise<Report> {
   const cursor = parseCursor(after);
   cursor.sinceMs = Math.max(cursor.sinceMs, since ?? 0);
-  const lines = factsOnly ? await latestFacts(session, LIMIT_MS) : await reportLines(session, cursor);
+  const lines = factsOnly ? await latestFacts(session, LIMIT_MS) : (await reportLines(session, cursor)).lines;
   return { text: lines.join('\n') };
 }
 
-/** A wait knows no mark, and the latest may be that of another test which runs at the same time. */
+/**
+ * A wait knows no mark, and the latest may be that of another test which runs at the same time. Each line begins like the
+ * report's, because a fixture leaves out of the report what the failure contains.
+ */
 export async function latestFacts(session: Session, limitMs: number): Promise<string[]> {
   const period = await periodOf(session, { kinds: ['reset', 'test'] }, limitMs * BROKER_SHARE);
-  const start = period.kind === 'test' ? 'the latest test began' : startOf(period);
-  return (await factLines(session, { period, start, limitMs: limitMs * (1 - BROKER_SHARE) })).map(printable);
+  const [topics, ...groups] = await factLines(session, {
+    period,
+    start: startOf(period),
+    limitMs: limitMs * (1 - BROKER_SHARE),
+  });
+  const caveat = period.kind === 'test' && period.followsTest ? ' (if no other test has begun since)' : '';
+  return [topics + caveat, ...groups].map(printable);
 }
 
-export async function reportLines(session: Session, cursor: Cursor, start?: string): Promise<string[]> {
+export async function reportLines(session: Session, cursor: Cursor, start?: string): Promise<ReportLines> {
   const choice = cursor.markId === undefined ? ({ kinds: ['reset'] } as const) : { cursor };
   const period = await periodOf(session, choice, LIMIT_MS * BROKER_SHARE);
   // A cursor without a mark shows that the test began after the reset.
   const beganLater = period.kind === 'reset' && (cursor.sinceMs > 0 || cursor.positions.size > 0);
   const scope = { period, start: start ?? (beganLater ? 'the last reset' : startOf(period)), limitMs: LIMIT_MS };
-  const parts = await Promise.all([
+  const [facts, { lines, hasProblem }, faults, events] = await Promise.all([
     factLines(session, scope),
     explanationLines(session, scope),
     part(session, 'The faults', LIMIT_MS, unhitFaults),
     part(session, 'The events', LIMIT_MS, (own) => eventLines(own, cursor)),
   ]);
-  return parts.flat().map(printable);
+  return { lines: [...facts, ...lines, ...faults, ...events].map(printable), hasProblem };
 }
 
 function startOf({ kind }: Period): string {
@@ -69,19 +77,19 @@ async function factLines(caller: Session, { period, start, limitMs }: Scope): Pr
 }
 
 /** The injected errors do not wait for the examination of the groups, which may run out of time after a large test suite. */
-async function explanationLines(session: Session, { period, limitMs }: Scope): Promise<string[]> {
+async function explanationLines(session: Session, { period, limitMs }: Scope): Promise<ReportLines> {
   const { cluster, caller, timer } = session;
   const explain = (_options: unknown, signal: AbortSignal) =>
     inSession({ cluster, caller, signal }, (own) =>
       explainGroups(own, null, { relevant: true, period, omitsEvent: () => true }),
     );
-  const parts = await Promise.all([
-    findingLines({ timer, limitMs, namesShortcuts: true, explain }, ['injected-error', 'initial-rebalance-delay']),
+  const [{ lines, hasProblem }, injected] = await Promise.all([
+    reportedFindings({ timer, limitMs, namesShortcuts: true, explain }, ['injected-error', 'initial-rebalance-delay']),
     part(session, 'The injected errors', limitMs, async (own) =>
       (await injectedErrors(cluster, own.permissions())).map((finding) => render(lineOf(finding))),
     ),
   ]);
-  return parts.flat();
+  return { lines: [...lines, ...injected], hasProblem };
 }
 
 async function unhitFaults(session: Session): Promise<string[]> {

@@ -2,7 +2,6 @@ package com.example.micronaut;
 
 import dev.ottla.Ottla;
 import io.micronaut.test.support.TestPropertyProvider;
-import java.time.Instant;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.TestInstance;
@@ -18,7 +17,7 @@ public abstract class OttlaTestBase implements TestPropertyProvider {
   @RegisterExtension
   final AfterTestExecutionCallback report = test ->
       test.getExecutionException()
-          .ifPresent(failure -> failure.addSuppressed(new Exception(KAFKA.failureReport(Instant.EPOCH))));
+          .ifPresent(failure -> failure.addSuppressed(new Exception(KAFKA.failureReportAfter("", failure))));
 
   @Override
   public Map<String, String> getProperties() {

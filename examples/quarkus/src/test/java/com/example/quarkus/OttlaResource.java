@@ -2,7 +2,6 @@ package com.example.quarkus;
 
 import dev.ottla.Ottla;
 import io.quarkus.test.common.QuarkusTestResourceLifecycleManager;
-import java.time.Instant;
 import java.util.Map;
 import org.junit.jupiter.api.extension.AfterTestExecutionCallback;
 import org.junit.jupiter.api.extension.BeforeEachCallback;
@@ -41,7 +40,7 @@ public class OttlaResource implements QuarkusTestResourceLifecycleManager {
     @Override
     public void afterTestExecution(ExtensionContext test) {
       test.getExecutionException()
-          .ifPresent(failure -> failure.addSuppressed(new Exception(kafka.failureReport(Instant.EPOCH))));
+          .ifPresent(failure -> failure.addSuppressed(new Exception(kafka.failureReportAfter("", failure))));
     }
   }
 }

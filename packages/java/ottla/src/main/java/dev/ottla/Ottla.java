@@ -211,9 +211,9 @@ public final class Ottla extends ControlApi implements AutoCloseable {
     return properties;
   }
 
-  /** Is like {@link #failureReportAfter}, for the time since the last reset. It lists only the events since a time. */
+  /** Is like {@link #failureReportAfter(String)}, for the time since the last reset. It lists only the events since a time. */
   public String failureReport(Instant since) {
-    return failureText(new ReportOptions().since(since));
+    return failureText(new ReportOptions().since(since), "");
   }
 
   /**
@@ -221,13 +221,19 @@ public final class Ottla extends ControlApi implements AutoCloseable {
    * never throws: if the broker does not respond, the text says so.
    */
   public String failureReportAfter(String cursor) {
-    return failureText(new ReportOptions().after(cursor));
+    return failureText(new ReportOptions().after(cursor), "");
   }
 
-  private String failureText(ReportOptions options) {
+  /** Also leaves out the lines that the failure's message has, as that of a timed-out wait does. */
+  public String failureReportAfter(String cursor, Throwable failure) {
+    return failureText(new ReportOptions().after(cursor), String.valueOf(failure.getMessage()));
+  }
+
+  private String failureText(ReportOptions options, String failure) {
     try {
       // A test that has timed out leaves its thread interrupted, and needs the report most.
-      return "Ottla's report:\n" + Interrupts.postpone(() -> report(options).text());
+      String text = Interrupts.postpone(() -> report(options).text());
+      return "Ottla's report:\n" + String.join("\n", text.lines().filter(line -> !failure.contains(line)).toList());
     } catch (RuntimeException | AssertionError e) {
       return "Ottla's report is not available. " + e.getMessage();
     }

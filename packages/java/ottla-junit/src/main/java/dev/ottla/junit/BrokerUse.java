@@ -33,8 +33,8 @@ final class BrokerUse {
   }
 
   /** Describes what has happened in the broker during this use. */
-  String report() {
-    return broker.failureReportAfter(start);
+  String report(Throwable failure) {
+    return broker.failureReportAfter(start, failure);
   }
 
   /** Undoes what a reset does not: it keeps new topics, and needs every broker. */

@@ -78,7 +78,7 @@ final class OttlaExtension
       Thread.interrupted();
       context.getExecutionException()
           .filter(failure -> !(failure instanceof TestAbortedException))
-          .ifPresent(failure -> failure.addSuppressed(new BrokerEvents(use.report())));
+          .ifPresent(failure -> failure.addSuppressed(new BrokerEvents(use.report(failure))));
       use.end();
     }
   }

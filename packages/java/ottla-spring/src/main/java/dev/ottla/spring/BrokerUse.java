@@ -43,7 +43,7 @@ final class BrokerUse {
   void end(Throwable failure) {
     if (failure != null) {
       String earlier = resets ? STARTUP_REJECTIONS.get(broker) : rejectionsBefore(start);
-      failure.addSuppressed(new Report(broker.failureReportAfter(start) + earlier));
+      failure.addSuppressed(new Report(broker.failureReportAfter(start, failure) + earlier));
     }
     if (resets && broker.isRunning()) {
       // A test that has timed out leaves an interrupt, which would prevent the recovery.

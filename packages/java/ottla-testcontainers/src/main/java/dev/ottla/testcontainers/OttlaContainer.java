@@ -155,7 +155,7 @@ public final class OttlaContainer extends KafkaContainer implements TestLifecycl
   public void afterTest(TestDescription description, Optional<Throwable> failure) {
     Ottla started = broker;
     if (started != null && failure.isPresent()) {
-      Exception report = new Exception(started.failureReportAfter(""));
+      Exception report = new Exception(started.failureReportAfter("", failure.get()));
       report.setStackTrace(new StackTraceElement[0]);
       failure.get().addSuppressed(report);
     }

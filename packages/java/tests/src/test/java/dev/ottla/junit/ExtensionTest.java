@@ -232,6 +232,22 @@ class ExtensionTest {
     assertTrue(events.matches("(?s).*evidence \\+0.*misspelled.*never hit.*topic-created: .*evidence.*"), events);
   }
 
+  @OttlaTest(topics = "orders")
+  static class TimingOut {
+    @Test
+    void waits(Ottla kafka) {
+      kafka.awaitRecords("orders", 1, java.time.Duration.ofMillis(1));
+    }
+  }
+
+  @Test
+  void doesNotRepeatTheFactsOfATimedOutWait() {
+    Throwable failure = run(TimingOut.class).getFailures().get(0).getException();
+    assertTrue(failure.getMessage().contains("Written since this test began: orders +0"), failure.getMessage());
+    String report = failure.getSuppressed()[0].getMessage();
+    assertTrue(report.startsWith("Ottla's report:\nEvents:"), report);
+  }
+
   @OttlaTest(config = "num.partitions")
   static class Misconfigured {
     @Test
