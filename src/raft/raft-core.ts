@@ -457,7 +457,7 @@ export class RaftCore {
 
   /**
    * Whether this replica has just lost contact with the leader `leaderId`. If so, it ignores other replicas that still
-   * report that node as the leader.
+   * report that node as the leader, because it would otherwise keep returning to a node that it cannot reach.
    */
   #isLost(leaderId: number): boolean {
     return this.#core.state.kind === 'prospective' && this.#core.state.lostLeaderId === leaderId;
