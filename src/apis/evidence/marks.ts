@@ -20,8 +20,8 @@ export interface SinceMark extends Mark {
   /** The number of records in each topic that a client wrote to or did not find. */
   readonly topics: readonly (readonly [name: string, count: number])[];
   readonly hasAllTopics: boolean;
-  /** Whether the mark before it is that of a test, which may still be running. */
-  readonly followsTest: boolean;
+  /** Whether a reset or another test came before it. That may be the start of a test that is still running. */
+  readonly followsMark: boolean;
   /** The committed offsets at the mark, or null if they are unknown. */
   readonly offsets: readonly (readonly [key: string, offset: number])[] | null;
 }
@@ -96,7 +96,7 @@ export class Marks {
       }
     }
     const { mark, topics, hasAllTopics, hasOffsets } = total;
-    const followsTest = this.#periods[index - 1]?.mark.kind === 'test';
-    return { ...mark, topics: [...topics], hasAllTopics, followsTest, offsets: hasOffsets ? [...offsets] : null };
+    const followsMark = index > 1;
+    return { ...mark, topics: [...topics], hasAllTopics, followsMark, offsets: hasOffsets ? [...offsets] : null };
   }
 }

@@ -28,7 +28,7 @@ import { printShortcutMode, startTemporaryBroker, type TemporaryBroker } from '.
 
 const NO_CONSOLE = 'this broker has no console. Add --http, and do not set ottla.http.enable to false.';
 const SHORTCUTS_ADVICE =
-  'if this command passes on Kafka, try it with OTTLA_SHORTCUTS=minimal, because groups form sooner here by default.';
+  "if this command passes on Kafka, try it with OTTLA_SHORTCUTS=minimal, which restores waits such as a new group's.";
 const UNUSED_ADVICE = `\
 If a tool drops KAFKA_* and OTTLA_* variables, pass them on: passThroughEnv in Turborepo, pass_env in tox.
   - If a tool replaces them from a .env file, as env-cmd does, put "ottla run" after that tool.

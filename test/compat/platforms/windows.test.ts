@@ -70,6 +70,7 @@ describe.skipIf(toolchain.kind === 'missing')(suiteTitle('the Windows archive un
         'ottla: the command failed, and the broker saw this:',
         '  Written since the command began: orders +0',
         '  Events: none',
+        expect.stringContaining('OTTLA_SHORTCUTS=minimal'),
         '',
       ]);
     },

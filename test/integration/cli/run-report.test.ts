@@ -68,6 +68,6 @@ test('groups that have left with no lag share a line, and idle partitions are no
     }`);
   expect(report.match(/(?<=^ {2})Groups? ".*/gm)).toEqual([
     'Group "c": 1 member; orders-0 committed none -> 1, lag 0; otherwise no lag in orders',
-    'Groups "a", "b": no members; no lag in orders',
+    'Groups "a" (orders), "b" (orders): no members, no lag',
   ]);
 });

@@ -150,13 +150,15 @@ test('a report never rejects, even if its broker has stopped', async () => {
 test.each([
   ['a reset', {}, 1, ''],
   ['the only mark', { reset: false }, 1, ''],
-  ['one of several marks', { reset: false }, 2, ' (if no other test has begun since)'],
+  ['a reset and a mark', {}, 0, '. If there is a later mark, the counts begin there.'],
+  ['one of several marks', { reset: false }, 2, '. If there is a later mark, the counts begin there.'],
 ])('a timed-out wait and the report have each fact once, after %s', async (_, options, testCount, caveat) => {
   const kafka = await start();
   const ownPlan = planOf(options);
   await prepare(kafka, ownPlan);
   let mark = {};
   for (let count = 0; count < testCount; count++) mark = await markStart(kafka, ownPlan);
+  if (testCount === 0) await kafka.mark();
   await kafka.produce('orders', [{ value: 'late' }]);
   await kafka.seek('crm', { topic: 'orders', to: 'earliest' });
 

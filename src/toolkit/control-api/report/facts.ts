@@ -12,7 +12,8 @@ import type { Period } from './marks.ts';
 
 const CHANGED_TOPICS_MAX = 30;
 const UNCHANGED_TOPICS_MAX = 8;
-const GROUPS_MAX = 8;
+const GROUP_LINES_MAX = 8;
+const EXAMINED_GROUPS_MAX = 32;
 
 type PartitionFacts = Pick<GroupPartition, 'topic' | 'partition' | 'committedOffset' | 'lag'>;
 
@@ -76,17 +77,18 @@ export async function groupLines(caller: Session, { client }: Session, period: P
       partitions: partitions.filter(({ topic }) => permissions.allowsSilently('DESCRIBE', 'TOPIC', topic)),
     };
   };
-  const groups = await Promise.all(active.slice(0, GROUPS_MAX).map(({ id }) => findGroup(client, id)));
+  const groups = await Promise.all(active.slice(0, EXAMINED_GROUPS_MAX).map(({ id }) => findGroup(client, id)));
   const all = await Promise.all(groups.filter((group) => group !== null).map(factsOf));
 
   const finished = all.filter(hasFinished);
   const sharing = finished.length > 1 ? finished : [];
-  const lines = all.filter((each) => !sharing.includes(each)).map((each) => groupLine(each, period));
+  const separate = all.filter((each) => !sharing.includes(each));
+  const lines = separate.slice(0, GROUP_LINES_MAX).map((each) => groupLine(each, period));
+  const othersCount = Math.max(0, active.length - EXAMINED_GROUPS_MAX) + separate.length - lines.length;
   if (sharing.length > 0) {
-    const names = sharing.map(({ group }) => quoted(group.id)).join(', ');
-    lines.push(`Groups ${names}: no members; ${noLagText(sharing.flatMap(({ partitions }) => partitions))}`);
+    const names = listed(sharing, ({ group, partitions }) => `${quoted(group.id)} (${topicsText(partitions)})`);
+    lines.push(`Groups ${names}: no members, no lag`);
   }
-  const othersCount = active.length - GROUPS_MAX;
   if (othersCount > 0) lines.push(`This leaves out ${counted(othersCount, 'more active group')}.`);
   if (unreachable.length > 0) lines.push(`The groups of broker ${unreachable.sort().join(' and ')} could not be read.`);
   return lines;
@@ -126,11 +128,11 @@ function groupLine({ group: { id, type, members }, partitions }: GroupFacts, { o
         `${name} ${noun} ${hasChanged ? `${earlier ?? 'none'} -> ` : ''}${committedOffset ?? 'none'}, lag ${lag ?? 'unknown'}`,
       '; ',
     ),
-    idle.length > 0 && `${busy.length > 0 ? 'otherwise ' : ''}${noLagText(idle)}`,
+    idle.length > 0 && `${busy.length > 0 ? 'otherwise ' : ''}no lag in ${topicsText(idle)}`,
   ];
   return `Group ${quoted(id)}: ${parts.filter(Boolean).join('; ')}`;
 }
 
-function noLagText(partitions: readonly PartitionFacts[]): string {
-  return `no lag in ${listed([...new Set(partitions.map(({ topic }) => topic))], String)}`;
+function topicsText(partitions: readonly PartitionFacts[]): string {
+  return listed([...new Set(partitions.map(({ topic }) => topic))], String);
 }

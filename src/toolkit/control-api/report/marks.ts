@@ -15,7 +15,7 @@ import type { Session } from '../session.ts';
 const MARK_TIMEOUT_MS = 250;
 
 /** What the brokers have seen since a mark. Nothing here is filtered by the caller's permissions yet. */
-export interface Period extends Pick<SinceMark, 'kind' | 'timeMs' | 'followsTest'> {
+export interface Period extends Pick<SinceMark, 'kind' | 'timeMs' | 'followsMark'> {
   /** The number of records in each topic that a client wrote to or did not find. */
   readonly topics: ReadonlyMap<string, number>;
   /** The brokers whose counts are lost or incomplete. */
@@ -106,7 +106,7 @@ export async function periodOf({ cluster }: Session, choice: MarkChoice, timeout
   return {
     kind: responses.find((each) => each.id === id)?.kind ?? (cursor === undefined ? 'start' : 'test'),
     timeMs: cursor?.sinceMs ?? responses.findLast((each) => each.id === id)?.timeMs ?? 0,
-    followsTest: responses.some(({ followsTest }) => followsTest),
+    followsMark: responses.some(({ followsMark }) => followsMark),
     topics,
     unknownBrokers: nodeIds.filter((_, index) => !marked[index]?.hasAllTopics),
     offsets: marked.every((each) => each?.offsets) ? new Map(marked.flatMap((each) => each!.offsets!)) : null,

@@ -45,7 +45,8 @@ export async function latestFacts(session: Session, limitMs: number): Promise<st
     start: startOf(period),
     limitMs: limitMs * (1 - BROKER_SHARE),
   });
-  const caveat = period.kind === 'test' && period.followsTest ? ' (if no other test has begun since)' : '';
+  const caveat =
+    period.kind === 'test' && period.followsMark ? '. If there is a later mark, the counts begin there.' : '';
   return [topics + caveat, ...groups].map(printable);
 }
 
