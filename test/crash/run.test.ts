@@ -59,7 +59,9 @@ test.each([0, 3])('a shortcut is named only after a failure (exit code %i)', asy
   const stderr =
     exitCode === 0
       ? ''
-      : expect.stringMatching(/Topic "missing" .*OTTLA_SHORTCUTS=minimal\.\n {2}Events:\n.* topic-created: .*\n$/);
+      : expect.stringMatching(
+          /Topic "missing" .*OTTLA_SHORTCUTS=minimal\.\n {2}Events:\n.* topic-created: .*\nottla: if .*=minimal.*\n$/,
+        );
   // kafkajs sets a negative timeout, of which Node.js warns in the script's process.
   expect(await project().ottla('--', node, '--no-warnings', '-e', script)).toEqual({ exitCode, stdout: '', stderr });
 });

@@ -49,7 +49,8 @@ describe.skipIf(browser.kind === 'missing')(suiteTitle('a dialog whose object ha
 
     await change(kafka);
     const before = await stateOf(kafka);
-    await buttonOf(dialog, submit).click();
+    // A preview that ran while the object was missing disables the button, so a click could wait forever.
+    await buttonOf(dialog, submit).evaluate((button) => button.form.requestSubmit());
     await dialog.getByText('was deleted or replaced after this dialog opened').waitFor();
     await page.locator('dialog [aria-busy="false"]').waitFor();
     expect(await stateOf(kafka)).toEqual(before);
