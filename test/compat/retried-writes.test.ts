@@ -61,11 +61,12 @@ describe.skipIf(both.kind === 'missing')(suiteTitle('ottla --brokers 3 under loa
     const loads = [
       ...startProducers('Java', cluster.bootstrap, topicsOf('java')),
       // librdkafka forgets every broker that a response omits, so it should ask for metadata while the brokers stop.
+      // It sends those requests first, so any more than a busy machine can serve would block its other requests for good.
       ...startProducers(
         'librdkafka',
         cluster.bootstrap,
         topicsOf('librdkafka'),
-        'topic.metadata.refresh.interval.ms=2',
+        'topic.metadata.refresh.interval.ms=20',
       ),
     ];
     let sentCount = 0;
