@@ -14,8 +14,8 @@ import { type Form, SCENARIOS, type Scenario } from './scenarios.ts';
  * longer to create the topic than their retries last.
  */
 const OUTLASTED_RETRIES: Partial<Record<Library, string[]>> = {
-  sarama: ['consume an auto-created topic', 'write to an auto-created topic'],
-  platformatic: ['consume an auto-created topic'],
+  sarama: ['consume an auto-created topic', 'write to an auto-created topic', 'create and write'],
+  platformatic: ['consume an auto-created topic', 'create and write', 'create and describe'],
 };
 
 const commands = await prepareCommands();
