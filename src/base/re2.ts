@@ -25,6 +25,8 @@ const PARSING_MAX = 25_000;
 const WIDTH_MAX = 2500;
 /** Any accepted expression can be matched against any topic name, which has at most 249 characters. */
 const MATCH_COST_MAX = PROGRAM_SIZE_MAX + 250 * WIDTH_MAX;
+/** RE2JS has these limits, but its error names neither. */
+const NESTING_LIMIT = 'the limit is 250 nested groups, or 1000 nested operators';
 /**
  * An alternative that never matches. It keeps RE2JS from building a one-pass program for an expression that starts with
  * `^`, which takes cubic time: half a second for 600 characters.
@@ -115,7 +117,9 @@ function compile(expression: string): Pattern {
     if (compiled.programSize() > PROGRAM_SIZE_MAX) throw tooLarge();
     return compiled;
   } catch (error) {
-    throw error instanceof RE2JSSyntaxException ? new ExpressionError(error.getDescription()) : error;
+    if (!(error instanceof RE2JSSyntaxException)) throw error;
+    const reason = error.getDescription();
+    throw new ExpressionError(reason === 'expression nests too deeply' ? `${reason}: ${NESTING_LIMIT}` : reason);
   }
 }
 

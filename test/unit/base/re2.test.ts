@@ -82,3 +82,9 @@ test('only a complex expression refuses a very long text', () => {
   expect(compileExpression('.{0,1000}')(text.slice(0, 249))).toBe(true);
   expect(() => compileExpression('.{0,1000}')(text)).toThrow(/limited to texts of \d+ characters/);
 });
+
+test('the refusal of deep nesting names the limit', () => {
+  const nested = (depth) => `${'(?:'.repeat(depth)}a${')'.repeat(depth)}`;
+  expect(compileExpression(nested(250))('a')).toBe(true);
+  expect(() => compileExpression(nested(251))).toThrow('the limit is 250 nested groups');
+});
