@@ -162,8 +162,8 @@ export function parseCommandLine(
     // A mistyped command is detected before parsing, because the parser would report its options as unknown instead.
     if (!first.startsWith('-') && ![...COMMAND_NAMES, MEMBER_COMMAND].includes(first)) refuseMistypedArgument(first);
     // The parser would show the general help, which does not list the flag.
-    const beginsWithStartFlag = flagsOf(startCommand).some(({ name }) => first.split('=')[0] === `--${name}`);
-    if (beginsWithStartFlag && args.some((word) => word === '--help' || word === '-h')) startCommand.help();
+    const wantsHelp = args.includes('--help') || args.includes('-h');
+    if (wantsHelp && flagsOf(startCommand).some(({ name }) => first.split('=')[0] === `--${name}`)) startCommand.help();
     parse(program);
   } catch (error) {
     if (!(error instanceof CommanderError)) throw error;
