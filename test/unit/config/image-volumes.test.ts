@@ -7,6 +7,8 @@ vi.mock('node:fs', () => ({
   existsSync: (path: string) => path.endsWith('/') || container.files.includes(path),
   readdirSync: () => [],
 }));
+// The launcher runs only on Linux, whichever system runs this test.
+vi.mock('node:path', () => vi.importActual('node:path/posix'));
 
 const [OWN, KAFKA, BITNAMI] = ['/var/lib/ottla/data', '/var/lib/kafka/data', '/bitnami/kafka/data'];
 const ANONYMOUS = `/var/lib/docker/volumes/${'a'.repeat(64)}/_data`;
