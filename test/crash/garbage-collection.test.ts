@@ -41,7 +41,7 @@ async function outputUnderLoad(batchCount: number, properties: Record<string, st
 test('compressed batches cause few full collections', { timeout: 120_000 }, async () => {
   const output = await outputUnderLoad(10_000);
   expect(output).toContain('V8 flag --heap-growing-percent');
-  expect(fullCollections(output)).toBeLessThan(15);
+  expect(fullCollections(output)).toBeLessThan(8);
 });
 
 test('ottla.gc.tuning.enable=false sets no V8 flag', { timeout: 120_000 }, async () => {

@@ -12,8 +12,7 @@ import { requireFrom } from '../../base/require.ts';
 import { CHUNK_INPUT_SIZE, CHUNK_SIZE, type Chunks, type PieceCompressor } from './codec-types.ts';
 import { RecordError } from './record-error.ts';
 import { REUSED_SIZE } from './reused-memory.ts';
-
-const zlib = () => process.getBuiltinModule('node:zlib');
+import { decompressWith, zlib } from './zlib.ts';
 
 /** The default size of zlib's output buffer. */
 const OUTPUT_SIZE_MIN = 16 * 1024;
@@ -87,7 +86,7 @@ export function decompressGzip(source: Buffer, maxSize: number, limitsParts: boo
     );
   }
   try {
-    return zlib().gunzipSync(source, { maxOutputLength: maxSize, chunkSize: outputSize(source, maxSize) });
+    return decompressWith('gunzipSync', source, { maxOutputLength: maxSize, chunkSize: outputSize(source, maxSize) });
   } catch (error) {
     if ((error as { code?: unknown }).code === 'ERR_BUFFER_TOO_LARGE') {
       throw new RecordError('too-large', `The decompressed records exceed ${maxSize} bytes`);

@@ -2,6 +2,7 @@ import { errorMessage } from '../../base/error-text.ts';
 import type { PieceCompressor } from './codec-types.ts';
 import { RecordError } from './record-error.ts';
 import { owned, REUSED_SIZE } from './reused-memory.ts';
+import { decompressWith, zlib } from './zlib.ts';
 import { decompressFrameNatively } from './zstd-native.ts';
 
 /**
@@ -29,9 +30,6 @@ const CHUNK_RATIO_MAX = 64;
 /** The limits of `limitsParts`. Clients write one frame, with 64 blocks for 8 MiB unless they split their blocks. */
 const FRAMES_MAX = 8;
 const BLOCKS_MAX = 1024;
-
-/** A start does not pay for loading this module. */
-const zlib = () => process.getBuiltinModule('node:zlib');
 
 export function compressZstd(source: Buffer, level: number): Buffer {
   const { zstdCompressSync, constants } = zlib();
@@ -84,7 +82,10 @@ function decompressFrame(bytes: Buffer, frame: Frame, limit: number, maxSize: nu
   // With a buffer of this size, the output usually needs no concatenation.
   const chunkSize = Math.max(CHUNK_SIZE_MIN, Math.min(limit + 1, bytes.length * CHUNK_RATIO_MAX, REUSED_SIZE));
   try {
-    return zlib().zstdDecompressSync(withSmallWindow(bytes, frame.blocksSizeMax), { maxOutputLength, chunkSize });
+    return decompressWith('zstdDecompressSync', withSmallWindow(bytes, frame.blocksSizeMax), {
+      maxOutputLength,
+      chunkSize,
+    });
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code === 'ERR_BUFFER_TOO_LARGE')
       throw frame.sizeMax > limit ? tooLarge(maxSize) : corrupt('the content is longer than the frame header declares');
