@@ -26,7 +26,12 @@ import { wrapperSuite } from './suites/wrappers.ts';
 import { listed, type ToolScript } from './tool-script.ts';
 
 const toolchain = await prepareJava();
-const properties = { ...PATIENT_STREAMS_GROUPS, ...IN_MEMORY_DESCRIPTIONS };
+const properties = {
+  ...PATIENT_STREAMS_GROUPS,
+  ...IN_MEMORY_DESCRIPTIONS,
+  // The check deletes empty groups, and the two brokers would reach it at different points of a long run.
+  'offsets.retention.check.interval.ms': '86400000',
+};
 const liveSuites = [
   topicSuite,
   groupSuite,
