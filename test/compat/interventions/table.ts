@@ -18,6 +18,11 @@ const OLD_COUNT = 3;
 const QUIET_MS = 1500;
 /** A consumer whose fetches wait for 500 ms repeats each of them three or four times in `QUIET_MS`. */
 const REPEATS_MAX = 10;
+/**
+ * Any deletion of a topic can cause these errors. librdkafka goes on. kafkajs restarts once it has used up its retries,
+ * which last for 0.7 s under NODE_ENV=test. Both must still deliver the later records.
+ */
+const MISSING_TOPIC = /code=UNKNOWN_TOPIC_OR_PART,|^error: KafkaJS\w+: This server does not host this topic-partition/;
 const PATIENCE = { timeout: 120_000, interval: 100 };
 
 const INTERVENTIONS = {
@@ -59,13 +64,13 @@ export function launcher(commandsOf, address) {
     const onStdoutLine = (line) => {
       const [, topic, text] = /^(\S+) (.*)/.exec(line) ?? [];
       const row = rows[topics.indexOf(topic)];
-      // librdkafka goes on after this error, which any deletion of a topic can cause.
-      if (text?.includes('code=UNKNOWN_TOPIC_OR_PART,') && row?.kind === 'created') return;
+      if (row?.kind === 'created' && MISSING_TOPIC.test(text)) return;
       if (text?.startsWith('error: ')) row?.errors.add(text);
       else row?.values.push(text);
     };
     return commandsOf(address, topics).map(([program, ...args]) => {
-      const running = startProcess(program, args, { cwd: folder.path, onStdoutLine });
+      // Java's KIP-848 consumers spin while a heartbeat is unanswered (KAFKA-21031), and would starve the brokers' thread.
+      const running = startProcess(program, args, { cwd: folder.path, onStdoutLine, ownSession: program === 'java' });
       onTestFinished(() => running.stop('SIGKILL'));
       void running.exited.then((code) => {
         if (code === null || code > 128) return;
