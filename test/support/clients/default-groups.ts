@@ -49,6 +49,6 @@ export async function startStuckAndHealthy(kafka) {
     fails: ({ partition, offset }) => partition === 0 && offset === 14,
   });
   await expectCommitted(kafka, 'shipping').toEqual([20, 20, 20]);
-  await expectCommitted(kafka, 'billing').toContain(14);
+  await expectCommitted(kafka, 'billing').toEqual([14, 20, 20]);
   return { billing, shipping };
 }
