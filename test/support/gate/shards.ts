@@ -13,7 +13,10 @@ export interface Shard {
   readonly cpuSeconds: number;
   /** Whether it binds fixed ports, runs benchmarks or times real clients. Two such shards never run concurrently. */
   readonly exclusive?: boolean;
-  /** Whether nothing may run beside it. Linux divides the cores among sessions, so a shard with many of them starves the others. */
+  /**
+   * Whether nothing may run beside it. Linux divides the cores among sessions, so a shard with many of them starves the
+   * others. `wine` is a single test that needs every core to end within its time limit.
+   */
   readonly alone?: boolean;
   /** Files, or folders with a trailing slash, that run again with this shard's `env`. */
   readonly repeats?: readonly string[];
