@@ -49,9 +49,10 @@ describe.skipIf(process.platform !== 'linux').concurrent('ottla check', { timeou
     ['slow', 'orders paid --id-header id', /commit-overtakes-output \(met\)/],
     ['fragile', 'orders paid --input samples.jsonl --id value.id --filter value.kind=="pay"', /was restarted/],
     ['avro', 'orders paid --schema orders-value=order.avsc --schema orders-key=key.avsc --id value.id', /in 8 exp/],
+    // Two rounds with only the input of "refunds" each wait the whole timeout for a write.
     [
       'plain',
-      'orders,refunds paid audit --filter topic=="orders" --id value.id --value {"id":"a","note":"{id}"} --no-strict',
+      'orders,refunds paid audit --filter topic=="orders" --id value.id --value {"id":"a","note":"{id}"} --no-strict --timeout 20',
       /^PASS.*every input of "refunds".*No input reached "audit"/,
     ],
     [
