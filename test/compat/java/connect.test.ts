@@ -209,7 +209,10 @@ describe.skipIf(toolchain.kind === 'missing')(suiteTitle('Kafka Connect 4.3.1', 
         'emit.checkpoints.interval.seconds': '1',
         'refresh.groups.interval.seconds': '1',
         'offset.lag.max': '0',
+        // MirrorMaker and each cluster's worker read this setting separately, and scan the whole class path without it.
         'plugin.discovery': 'service_load',
+        'apache.plugin.discovery': 'service_load',
+        'ottla.plugin.discovery': 'service_load',
         ...Object.fromEntries(
           ['', 'checkpoints.topic.', 'heartbeats.topic.', 'offset-syncs.topic.', 'offset.storage.']
             .concat('status.storage.', 'config.storage.')
@@ -232,7 +235,7 @@ describe.skipIf(toolchain.kind === 'missing')(suiteTitle('Kafka Connect 4.3.1', 
         const group = () => output(sides[to], 'kafka-consumer-groups', '--describe', '--group', 'readers');
         await expect.poll(group, { timeout: WAIT_MS }).toMatch(new RegExp(`${mirrored} +0 +${values.length} `));
       }
-      expect(running!.output()).not.toContain('ERROR');
+      expect(running!.output()).not.toMatch(/ERROR|plugin\.discovery/);
     } finally {
       await apache.remove();
     }
